@@ -3,6 +3,7 @@
 // A load generator in a process of its own, started by webhook.ts: a plan on standard input, a report on standard output.
 // Each connection sends one request, waits for the whole answer, and sends the next, as an API server's client does.
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type TLSSocket } from 'node:tls';
 
 /** What to send. */
@@ -15,6 +16,8 @@ export interface Plan {
   readonly bodies: string;
   readonly requests: number;
   readonly connections: number;
+  /** Sends at this steady rate. A request's time then counts from when it was due, so a stalled server cannot hide the queue. */
+  readonly perSecond?: number;
 }
 
 /** What came of it. */
@@ -76,7 +79,9 @@ export async function runPlan(plan: Plan): Promise<Report> {
       while (sent < plan.requests) {
         const index = sent;
         sent += 1;
-        const at = performance.now();
+        const at =
+          plan.perSecond === undefined ? performance.now() : started + (index * 1000) / plan.perSecond;
+        while (performance.now() < at) await sleep(at - performance.now());
         const body = await exchange(socket, requests[index % requests.length] ?? Buffer.alloc(0));
         latenciesMs.push(performance.now() - at);
         if (index < requests.length) answers[index] = body;

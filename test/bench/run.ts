@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The benchmark against Conftest and OPA:
-//   npm run bench -- [evaluate] [toolchain] [attest] [check] [webhook] [ledger] [--objects 10,1000,10000] [--runs 5] [--requests 8000]
+//   npm run bench -- [evaluate] [toolchain] [attest] [check] [webhook] [ledger] [--objects 10,1000,10000] [--runs 5] [--requests 4000]
 //     [--connections 16,64] [--records 1000000] [--ledger DIR]
 // Exit code 0 when it ran and both sides gave the same answers, 1 when they did not, 77 where Go is missing. Whether a target was
 // reached does not change the exit code: a benchmark is read, it is no test.
@@ -37,7 +37,7 @@ function settings(): Settings {
     options: {
       objects: { type: 'string', default: '10,1000,10000' },
       runs: { type: 'string', default: '5' },
-      requests: { type: 'string', default: '8000' },
+      requests: { type: 'string', default: '4000' },
       records: { type: 'string', default: '10000000' },
       ledger: { type: 'string' },
       connections: { type: 'string', default: '16,64' },
@@ -93,8 +93,9 @@ async function againstPeers(o: Settings & { readonly directory: string }): Promi
   const tables: string[] = [];
   if (parts.includes('check')) tables.push(await benchCheck({ peers, sizes, runs, directory, print }));
   if (parts.includes('webhook'))
-    for (const connections of o.connections)
-      tables.push(await benchWebhook({ peers, runs, requests, connections, directory, print }));
+    tables.push(
+      ...(await benchWebhook({ peers, runs, requests, connections: o.connections, directory, print })),
+    );
   return tables;
 }
 

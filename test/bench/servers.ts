@@ -11,7 +11,7 @@ const PATIENCE_MS = 60_000;
 
 /** A server under load. */
 export interface Server {
-  readonly name: 'opa' | 'opa, log off' | 'countersign';
+  readonly name: 'opa' | 'countersign';
   readonly running: Running;
   readonly port: number;
   readonly path: string;
@@ -42,15 +42,11 @@ export async function startCountersign(directory: string): Promise<Server> {
 }
 
 /**
- * Starts `opa run --server` with the same rules and a key of the same kind. It logs each request, as it does unless told otherwise and
- * as Countersign does, or only errors. In a folder of its own without any log: it watches the folder of its certificate, and would be
- * woken by each line.
+ * Starts `opa run --server` with the same rules, a key of the same kind and no request log. OPA gets a folder of its own, because it
+ * watches the folder of its certificate and would wake at each line of a log.
  */
-export async function startOpa(
-  program: string,
-  parent: string,
-  name: Exclude<Server['name'], 'countersign'>,
-): Promise<Server> {
+export async function startOpa(program: string, parent: string): Promise<Server> {
+  const name = 'opa';
   const directory = join(parent, name);
   mkdirSync(directory);
   const certificates = join(directory, 'certificate');
@@ -75,7 +71,7 @@ export async function startOpa(
     `--addr=https://127.0.0.1:${port}`,
     `--tls-cert-file=${cert}`,
     `--tls-private-key-file=${key}`,
-    ...(name === 'opa' ? [] : ['--log-level=error']),
+    '--log-level=error',
     '--skip-version-check',
     RULES,
     join(import.meta.dirname, 'opa'),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { field, run } from '../cluster/api.ts';
 import type { Plan, Report } from './load.ts';
 import { cpuOfTree, peakOfTree } from './measure.ts';
@@ -10,12 +11,18 @@ import { type Server, startCountersign, startOpa } from './servers.ts';
 import { middleOf, quantile, ratiosOf, spreadText, tableText } from './statistics.ts';
 
 const DISTINCT_REVIEWS = 200;
-/** Of a server that has been running for half a minute: what runs in V8 is compiled again and again up to then. All get as many. */
-const WARM_UP = 60_000;
+/** Requests before the clock starts. V8 goes on optimising during the first half minute of load. */
+const WARM_UP = 40_000;
 /** Requests a round: short, so that neighbours meet the same machine, whose speed may change by half within seconds. */
 const ROUND = 2_000;
 /** For all that is sent at once, on the slowest machine that is worth measuring. */
 const LONGEST_MS = 10 * 60_000;
+
+const SERIES = 2;
+/** The steady load for the target on latency: 20 seconds at 500 requests a second. */
+const STEADY = { perSecond: 500, requests: 10_000, connections: 64 } as const;
+/** Countersign moves records from its journal to the ledger within a second. That work belongs to the round before. */
+const AFTERWORK_MS = 1_300;
 
 /** One round of load. */
 interface Round {
@@ -28,55 +35,70 @@ interface Round {
   readonly clientMs: number;
 }
 
-/** The table of all servers under the same load, in turn. Throws when they answer differently. */
-export async function benchWebhook(o: {
+/** The settings of the benchmark. */
+interface WebhookBench {
   readonly peers: Peers;
-  /** `runs` times `requests` are sent to each server. */
+  /** In each series, `runs` times `requests` are sent to each server for each number of connections. */
   readonly runs: number;
   readonly requests: number;
-  /** How many requests are under way at once. */
-  readonly connections: number;
+  readonly connections: readonly number[];
   readonly directory: string;
   readonly print: (line: string) => void;
-}): Promise<string> {
-  const { connections } = o;
-  const directory = join(o.directory, `webhook-${connections}`);
+}
+
+/** Puts both servers under the same load in turn, and returns the tables. Throws if they answer differently. */
+export async function benchWebhook(o: WebhookBench): Promise<string[]> {
+  const directory = join(o.directory, 'webhook');
   mkdirSync(directory);
   const bodies = join(directory, 'reviews.jsonl');
   const reviews = admissionReviews(DISTINCT_REVIEWS);
   writeFileSync(bodies, `${reviews.join('\n')}\n`);
-  const count = Math.ceil((o.runs * o.requests) / ROUND);
-  o.print(
-    `webhook: ${count} rounds of ${ROUND} requests on ${connections} connections, ${meanKb(reviews)} kB each`,
-  );
-  const servers = [
-    await startOpa(o.peers.opa, directory, 'opa'),
-    await startOpa(o.peers.opa, directory, 'opa, log off'),
-    await startCountersign(directory),
-  ] as const;
+  o.print(`webhook: rounds of ${ROUND} requests, ${meanKb(reviews)} kB each`);
+  const servers = [await startOpa(o.peers.opa, directory), await startCountersign(directory)] as const;
   try {
-    o.print(await compare(servers, { bodies, connections }));
-    const rounds = new Map<Server, Round[]>(servers.map((server) => [server, []]));
-    for (let turn = 1; turn <= count; turn += 1) {
-      const told: string[] = [];
-      for (const server of turn % 2 === 0 ? servers : servers.toReversed()) {
-        const round = await load(server, { bodies, connections, requests: ROUND });
-        rounds.get(server)?.push(round);
-        told.push(`${server.name} ${round.perSecond.toFixed(0)}/s`);
+    o.print(await compare(servers, { bodies, connections: Math.max(...o.connections) }));
+    const tables: string[] = [];
+    for (let series = 1; series <= SERIES; series += 1) {
+      for (const connections of o.connections) {
+        const rounds = await inTurn(servers, { bodies, connections, requests: ROUND }, o);
+        tables.push(tableOf(servers, rounds, `series ${series}, ${connections} at once`));
       }
-      o.print(`  round ${turn}: ${told.join(', ')}`);
+      tables.push(await steadyTable(servers, bodies, series));
     }
-    return tableOf(servers, rounds, connections);
+    return tables;
   } finally {
     for (const server of servers) await server.running.stop('SIGTERM');
   }
+}
+
+async function inTurn(servers: Servers, each: Load, o: WebhookBench): Promise<Map<Server, Round[]>> {
+  const rounds = new Map<Server, Round[]>(servers.map((server) => [server, []]));
+  for (let turn = 1; turn <= Math.ceil((o.runs * o.requests) / ROUND); turn += 1) {
+    const rates: string[] = [];
+    for (const server of turn % 2 === 0 ? servers : servers.toReversed()) {
+      const round = await load(server, each);
+      rounds.get(server)?.push(round);
+      rates.push(`${server.name} ${round.perSecond.toFixed(0)}/s`);
+    }
+    o.print(`  ${each.connections} at once, round ${turn}: ${rates.join(', ')}`);
+  }
+  return rounds;
+}
+
+async function steadyTable(servers: Servers, bodies: string, series: number): Promise<string> {
+  const rows = [[`series ${series}, ${STEADY.perSecond} a second`, 'p50 ms', 'p99 ms', 'CPU ms a request']];
+  for (const server of servers) {
+    const { p50Ms, p99Ms, cpuMs } = await load(server, { bodies, ...STEADY });
+    rows.push([server.name, p50Ms.toFixed(1), p99Ms.toFixed(1), cpuMs.toFixed(2)]);
+  }
+  return tableText([...rows, ['target', '', '< 50', '']]);
 }
 
 const meanKb = (texts: readonly string[]): string =>
   (texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0) / texts.length / 1000).toFixed(1);
 
 /** What is sent, on how many connections. */
-type Load = Pick<Plan, 'bodies' | 'connections' | 'requests'>;
+type Load = Pick<Plan, 'bodies' | 'connections' | 'requests' | 'perSecond'>;
 
 async function send(server: Server, o: Load): Promise<Report> {
   const { port, path, ca } = server;
@@ -91,6 +113,7 @@ async function send(server: Server, o: Load): Promise<Report> {
 async function load(server: Server, o: Load): Promise<Round> {
   const before = cpuOf(server);
   const report = await send(server, o);
+  if (server.name === 'countersign') await sleep(AFTERWORK_MS);
   const sorted = [...report.latenciesMs].sort((a, b) => a - b);
   return {
     perSecond: o.requests / report.seconds,
@@ -103,27 +126,22 @@ async function load(server: Server, o: Load): Promise<Round> {
 
 const cpuOf = (server: Server): number => cpuOfTree(server.running.pid) ?? Number.NaN;
 
-/** OPA, OPA without its log, and ours. */
-type Servers = readonly [Server, Server, Server];
+/** OPA and Countersign. */
+type Servers = readonly [Server, Server];
 
-/** Sends each review to all and compares: the uid comes back, and all allow or all deny. Some more, to warm them up. */
+/** Warms both servers up and compares their answers: the uid comes back, and both allow or both deny. */
 async function compare(servers: Servers, o: Pick<Load, 'bodies' | 'connections'>): Promise<string> {
-  const [theirs, quiet, ours] = [
-    await send(servers[0], { ...o, requests: WARM_UP }),
-    await send(servers[1], { ...o, requests: WARM_UP }),
-    await send(servers[2], { ...o, requests: WARM_UP }),
-  ];
+  const theirs = await send(servers[0], { ...o, requests: WARM_UP });
+  const ours = await send(servers[1], { ...o, requests: WARM_UP });
+  await sleep(AFTERWORK_MS);
   let denied = 0;
   for (const index of ours.answers.keys()) {
-    const our = answerOf(ours, index);
-    for (const their of [answerOf(theirs, index), answerOf(quiet, index)])
-      if (our.uid !== uidOf(index) || their.uid !== our.uid || their.allowed !== our.allowed)
-        throw new Error(
-          `the answers differ: OPA ${JSON.stringify(their)}, Countersign ${JSON.stringify(our)}`,
-        );
+    const [our, their] = [answerOf(ours, index), answerOf(theirs, index)];
+    if (our.uid !== uidOf(index) || their.uid !== our.uid || their.allowed !== our.allowed)
+      throw new Error(`the answers differ: OPA ${JSON.stringify(their)}, Countersign ${JSON.stringify(our)}`);
     if (our.allowed === false) denied += 1;
   }
-  return `  the same answers of all: ${denied} of ${ours.answers.length} denied`;
+  return `  both give the same answers: ${denied} of ${ours.answers.length} denied`;
 }
 
 function answerOf(report: Report, index: number): { uid: unknown; allowed: unknown; message: unknown } {
@@ -135,11 +153,7 @@ function answerOf(report: Report, index: number): { uid: unknown; allowed: unkno
   };
 }
 
-function tableOf(
-  servers: Servers,
-  rounds: ReadonlyMap<Server, readonly Round[]>,
-  connections: number,
-): string {
+function tableOf(servers: Servers, rounds: ReadonlyMap<Server, readonly Round[]>, title: string): string {
   const values = (server: Server, key: keyof Round): number[] =>
     (rounds.get(server) ?? []).map((round) => round[key]);
   const rows = servers.map((server) => [
@@ -151,25 +165,13 @@ function tableOf(
     middleOf(values(server, 'clientMs')).median.toFixed(2),
     peakOfTree(server.running.pid)?.toFixed(0) ?? 'unknown',
   ]);
-  const [logged, quiet, ours] = servers;
-  const against = (theirs: Server): string[] => {
-    const ratio = (key: keyof Round): string =>
-      spreadText(middleOf(ratiosOf(values(ours, key), values(theirs, key))), 2);
-    return [`ratio to ${theirs.name}`, ratio('perSecond'), ratio('p50Ms'), ratio('p99Ms'), '', '', ''];
-  };
+  const [theirs, ours] = servers;
+  const ratio = (key: keyof Round): string =>
+    spreadText(middleOf(ratiosOf(values(ours, key), values(theirs, key))), 2);
   return tableText([
-    [
-      `webhook, ${connections} at once`,
-      'requests/s',
-      'p50 ms',
-      'p99 ms',
-      'CPU ms a request',
-      'client CPU ms',
-      'memory MiB',
-    ],
+    [title, 'requests/s', 'p50 ms', 'p99 ms', 'CPU ms a request', 'client CPU ms', 'memory MiB'],
     ...rows,
-    against(logged),
-    against(quiet),
-    ['target', '≥ 0.9', '', '≤ 1.11', '', '', ''],
+    ['ratio', ratio('perSecond'), ratio('p50Ms'), ratio('p99Ms'), ratio('cpuMs'), '', ''],
+    ['target', '≥ 2', '', '', '≤ 0.5', '', ''],
   ]);
 }
