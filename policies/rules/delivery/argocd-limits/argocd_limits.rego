@@ -4,7 +4,8 @@
 # description: "No AppProject allows all repositories, all destinations or all cluster-scoped kinds."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [soc2:CC6.1, iso27001:A.8.2, nist-800-53:CM-5]
+#   evidence_from: [AppProject]
 #   remedy: "list the repositories, namespaces and kinds that the team needs"
 package countersign.rules.delivery.argocd_limits
 

@@ -4,7 +4,8 @@
 # description: "No Application is in the project default."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [soc2:CC6.1, iso27001:A.8.2, nist-800-53:CM-5]
+#   evidence_from: [Application]
 #   remedy: "create an AppProject for the team, and set spec.project"
 package countersign.rules.delivery.argocd_project
 

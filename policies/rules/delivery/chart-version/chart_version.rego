@@ -4,7 +4,8 @@
 # description: "Each chart of a HelmRelease or an Argo CD Application names one version, not a range."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [iso27001:A.8.19, nist-800-53:CM-2]
+#   evidence_from: [HelmRelease, Application]
 #   remedy: "name the exact version, and let a bot such as Renovate propose updates"
 package countersign.rules.delivery.chart_version
 

@@ -4,7 +4,8 @@
 # description: "Each Kustomization and HelmRelease of Flux names a service account."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [soc2:CC6.1, iso27001:A.8.2, nist-800-53:CM-5]
+#   evidence_from: [Kustomization, HelmRelease]
 #   remedy: "create a service account with the rights of the team, and set spec.serviceAccountName"
 package countersign.rules.delivery.flux_account
 

@@ -4,7 +4,8 @@
 # description: "No Flux Receiver accepts calls without a signature or token."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [iso27001:A.5.15, nist-800-53:CM-5]
+#   evidence_from: [Receiver]
 #   remedy: "set type to generic-hmac, or to the type of your Git server"
 package countersign.rules.delivery.flux_receiver
 

@@ -4,7 +4,8 @@
 # description: "No Flux source is fetched without encryption."
 # custom:
 #   severity: high
-#   controls: []
+#   controls: [nist-800-53:SC-8]
+#   evidence_from: [GitRepository, HelmRepository, OCIRepository, Bucket, ImageRepository]
 #   remedy: "use an address with https:// or ssh://, and remove insecure"
 package countersign.rules.delivery.flux_transport
 

@@ -4,7 +4,8 @@
 # description: "Each Argo Rollout with canary steps analyses the new version, or waits for a person."
 # custom:
 #   severity: low
-#   controls: []
+#   controls: [iso27001:A.8.32, nist-800-53:CM-3]
+#   evidence_from: [Rollout]
 #   remedy: "add an analysis to the steps, or a pause without a duration"
 package countersign.rules.delivery.rollout_analysis
 

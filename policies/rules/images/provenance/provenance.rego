@@ -4,7 +4,8 @@
 # description: "Each image has verified SLSA provenance, with a signer, builder, source and ref that the parameters accept."
 # custom:
 #   severity: critical
-#   controls: []
+#   controls: [cis:5.5.1, soc2:CC6.8, iso27001:A.5.21, nist-800-53:SR-4, nist-ssdf:PS.3, slsa:build-L1, slsa:build-L2, slsa:verification, nis2:Art.21.2.d]
+#   evidence_from: [workloads]
 #   remedy: "let the pipeline attest the provenance of this digest, or add its build to the parameters"
 #   parameters:
 #     type: object

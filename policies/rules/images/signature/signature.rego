@@ -4,7 +4,8 @@
 # description: "Each image has a signature by one of the signers in the parameters."
 # custom:
 #   severity: high
-#   controls: []
+#   controls: [nsa-cisa:building-secure-container-images, soc2:CC6.8, iso27001:A.8.19, nist-800-53:CM-14, nist-800-53:SI-7, nist-ssdf:PS.2, nis2:Art.21.2.d]
+#   evidence_from: [workloads]
 #   remedy: "sign the image in the pipeline, for example with `cosign sign`"
 #   parameters:
 #     type: object

@@ -4,7 +4,8 @@
 # description: "Each host of an Ingress, Gateway or route is one that the parameters allow."
 # custom:
 #   severity: high
-#   controls: []
+#   controls: [iso27001:A.8.20, nist-800-53:SC-7]
+#   evidence_from: [Ingress, Gateway, HTTPRoute, TLSRoute, GRPCRoute]
 #   remedy: "use a host below an allowed domain, or have the domain added to the parameters"
 #   parameters:
 #     type: object

@@ -4,7 +4,8 @@
 # description: "No Ingress adds raw configuration to its controller."
 # custom:
 #   severity: high
-#   controls: []
+#   controls: [iso27001:A.8.9, nist-800-53:CM-7]
+#   evidence_from: [Ingress]
 #   remedy: "remove the snippet, and use the annotation that exists for the setting"
 package countersign.rules.network.ingress_snippets
 

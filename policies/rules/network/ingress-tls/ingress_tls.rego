@@ -4,7 +4,8 @@
 # description: "Each host of an Ingress has a certificate in spec.tls."
 # custom:
 #   severity: medium
-#   controls: [nsa-cisa:network-separation-and-hardening]
+#   controls: [nsa-cisa:network-separation-and-hardening, soc2:CC6.7, iso27001:A.8.24, pci-dss:4.2.1, nist-800-53:SC-8, dora:Art.9.3.a, nis2:Art.21.2.h]
+#   evidence_from: [Ingress]
 #   remedy: "add the host to spec.tls with the Secret of its certificate"
 package countersign.rules.network.ingress_tls
 

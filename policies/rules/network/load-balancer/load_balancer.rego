@@ -4,7 +4,8 @@
 # description: "Each Service of type LoadBalancer is internal, or lists the networks that may reach it."
 # custom:
 #   severity: medium
-#   controls: [nsa-cisa:network-separation-and-hardening]
+#   controls: [nsa-cisa:network-separation-and-hardening, soc2:CC6.6, iso27001:A.8.20, pci-dss:1.3.1, nist-800-53:SC-7, dora:Art.9.4.b]
+#   evidence_from: [Service]
 #   remedy: "set loadBalancerSourceRanges, make the load balancer internal, or use an Ingress"
 package countersign.rules.network.load_balancer
 

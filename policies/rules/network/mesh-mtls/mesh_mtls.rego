@@ -4,7 +4,8 @@
 # description: "No Istio policy switches off mutual TLS or makes it optional."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [soc2:CC6.7, iso27001:A.8.24, nist-800-53:SC-8, dora:Art.9.3.a, nis2:Art.21.2.h]
+#   evidence_from: [PeerAuthentication, DestinationRule]
 #   remedy: "set mtls.mode to STRICT"
 package countersign.rules.network.mesh_mtls
 

@@ -4,7 +4,8 @@
 # description: "No container adds a capability that container runtimes do not give by default."
 # custom:
 #   severity: high
-#   controls: [pss:baseline/capabilities, cis:5.2.9]
+#   controls: [pss:baseline/capabilities, cis:5.2.9, soc2:CC6.6, iso27001:A.8.9, pci-dss:2.2.6, nist-800-53:AC-6]
+#   evidence_from: [workloads]
 #   remedy: "remove the capability from securityContext.capabilities.add"
 package countersign.rules.pod.added_capabilities
 

@@ -4,7 +4,8 @@
 # description: "No workload runs in the namespace default."
 # custom:
 #   severity: low
-#   controls: [cis:5.7.4]
+#   controls: [cis:5.7.4, nsa-cisa:namespaces, iso27001:A.8.9, nist-800-53:CM-6]
+#   evidence_from: [workloads]
 #   remedy: "create a namespace for the application and set metadata.namespace"
 package countersign.rules.pod.default_namespace
 

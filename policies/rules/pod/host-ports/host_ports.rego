@@ -4,7 +4,8 @@
 # description: "No container asks for a port of its node."
 # custom:
 #   severity: medium
-#   controls: [pss:baseline/hostPorts, cis:5.2.13]
+#   controls: [pss:baseline/hostPorts, cis:5.2.13, iso27001:A.8.9, nist-800-53:CM-7]
+#   evidence_from: [workloads]
 #   remedy: "remove hostPort and reach the pods through a Service"
 package countersign.rules.pod.host_ports
 

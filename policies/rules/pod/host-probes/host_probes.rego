@@ -4,7 +4,8 @@
 # description: "No probe and no lifecycle hook names a host to call."
 # custom:
 #   severity: medium
-#   controls: [pss:baseline/hostProbesAndHostLifecycle]
+#   controls: [pss:baseline/hostProbesAndHostLifecycle, iso27001:A.8.9, nist-800-53:CM-6]
+#   evidence_from: [workloads]
 #   remedy: "remove host; without it, the kubelet calls the pod itself"
 package countersign.rules.pod.host_probes
 

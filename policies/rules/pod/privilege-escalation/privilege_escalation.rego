@@ -4,7 +4,8 @@
 # description: "Each container sets allowPrivilegeEscalation to false."
 # custom:
 #   severity: medium
-#   controls: [cis:5.2.6, pss:restricted/allowPrivilegeEscalation]
+#   controls: [cis:5.2.6, pss:restricted/allowPrivilegeEscalation, soc2:CC6.6, iso27001:A.8.9, pci-dss:2.2.6, nist-800-53:AC-6]
+#   evidence_from: [workloads]
 #   remedy: "set securityContext.allowPrivilegeEscalation to false"
 package countersign.rules.pod.privilege_escalation
 

@@ -4,7 +4,8 @@
 # description: "Each container sets readOnlyRootFilesystem to true."
 # custom:
 #   severity: low
-#   controls: [nsa-cisa:immutable-container-file-systems]
+#   controls: [nsa-cisa:immutable-container-file-systems, soc2:CC6.8, iso27001:A.8.9, nist-800-53:CM-6]
+#   evidence_from: [workloads]
 #   remedy: "set securityContext.readOnlyRootFilesystem to true and mount an emptyDir where files are written"
 package countersign.rules.pod.read_only_root
 

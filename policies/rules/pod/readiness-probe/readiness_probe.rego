@@ -4,7 +4,8 @@
 # description: "Each container of a Deployment or StatefulSet that has a port has a readiness probe."
 # custom:
 #   severity: low
-#   controls: []
+#   controls: [dora:Art.9.2]
+#   evidence_from: [Deployment, StatefulSet]
 #   remedy: "add a readinessProbe that answers once the container can serve"
 package countersign.rules.pod.readiness_probe
 

@@ -4,7 +4,8 @@
 # description: "Each Deployment has at least two replicas, unless an autoscaler sets their number."
 # custom:
 #   severity: low
-#   controls: []
+#   controls: [iso27001:A.8.14, dora:Art.9.2, nis2:Art.21.2.c]
+#   evidence_from: [Deployment]
 #   remedy: "set spec.replicas to 2 or more, or remove it if an autoscaler sets it"
 package countersign.rules.pod.replicas
 

@@ -4,7 +4,8 @@
 # description: "No pod sets a sysctl beyond those that affect the pod alone."
 # custom:
 #   severity: high
-#   controls: [pss:baseline/sysctls]
+#   controls: [pss:baseline/sysctls, iso27001:A.8.9, nist-800-53:CM-6]
+#   evidence_from: [workloads]
 #   remedy: "remove the sysctl, or set it on the node"
 #   parameters:
 #     type: object

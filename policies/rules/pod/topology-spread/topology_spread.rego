@@ -4,7 +4,8 @@
 # description: "Each Deployment or StatefulSet with two or more replicas spreads them by topology constraints or anti-affinity."
 # custom:
 #   severity: low
-#   controls: []
+#   controls: [iso27001:A.8.14, dora:Art.9.2, nis2:Art.21.2.c]
+#   evidence_from: [Deployment, StatefulSet]
 #   remedy: "add topologySpreadConstraints with topologyKey kubernetes.io/hostname"
 package countersign.rules.pod.topology_spread
 

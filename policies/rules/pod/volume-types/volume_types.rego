@@ -4,7 +4,8 @@
 # description: "Each volume is a claim or holds data that Kubernetes itself provides."
 # custom:
 #   severity: medium
-#   controls: [pss:restricted/volumeTypes]
+#   controls: [pss:restricted/volumeTypes, iso27001:A.8.9, nist-800-53:CM-6]
+#   evidence_from: [workloads]
 #   remedy: "use a persistentVolumeClaim, or an ephemeral volume of a storage class"
 package countersign.rules.pod.volume_types
 

@@ -4,7 +4,8 @@
 # description: "No role allows to change webhooks for admission, or admission policies."
 # custom:
 #   severity: high
-#   controls: [cis:5.1.12]
+#   controls: [cis:5.1.12, soc2:CC6.1, iso27001:A.8.2, pci-dss:7.2.2, nist-800-53:AC-6, nist-800-53:CM-5, dora:Art.9.4.c, nis2:Art.21.2.i]
+#   evidence_from: [Role, ClusterRole]
 #   remedy: "leave these rights to cluster administrators, or list the names in resourceNames"
 package countersign.rules.rbac.admission
 

@@ -4,7 +4,8 @@
 # description: "No ClusterRole allows to run commands in pods, or to attach to them."
 # custom:
 #   severity: high
-#   controls: [nsa-cisa:authentication-and-authorization]
+#   controls: [nsa-cisa:authentication-and-authorization, soc2:CC6.1, iso27001:A.8.2, pci-dss:7.2.2, nist-800-53:AC-6, nist-800-53:CM-5, dora:Art.9.4.c, nis2:Art.21.2.i]
+#   evidence_from: [ClusterRole]
 #   remedy: "use a Role in the namespace"
 package countersign.rules.rbac.exec
 

@@ -4,7 +4,8 @@
 # description: "No SealedSecret can be opened in every namespace."
 # custom:
 #   severity: medium
-#   controls: []
+#   controls: [nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5]
+#   evidence_from: [SealedSecret]
 #   remedy: "seal the value again without --scope cluster-wide"
 package countersign.rules.secrets.sealed_scope
 
