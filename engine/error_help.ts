@@ -89,7 +89,7 @@ export const ENGINE_HELP = {
   },
   POLICY_UNREADABLE: {
     cause: 'A policy, pack, bundle or schema file cannot be read or written.',
-    cure: 'Check the path given with `--policy`, or under `policies` in `countersign.yaml`. A file must be UTF-8 and at most 4 MiB. The shipped packs are `baseline` and `supply-chain`.',
+    cure: 'Check the path given with `--policy`, or under `policies` in `countersign.yaml`. A file must be UTF-8 and at most 4 MiB. `countersign policy packs` lists the shipped packs.',
   },
   POLICY_EMPTY: {
     cause:

@@ -40,7 +40,7 @@ export const check: Verb = {
     'PATH is a file or a folder; - is standard input. Without a path, this folder is checked, except what Git ignores, hidden folders',
     'and node_modules. Helm charts, Kustomize overlays and sources of Flux and Argo CD are rendered first. Files without Kubernetes',
     'objects are left out and counted.',
-    'Without a Project and without --policy the shipped pack "baseline" is used.',
+    'Without a Project and without --policy the shipped pack "baseline" is used: its newest version, or version 1 with a PATH.',
     'Exit code: 0 allowed, 1 denied, 2 usage, 3 input, 4 policy, 5 trust; 2 and above mean there is no answer.',
   ].join('\n'),
   first: 'env policy namespace values format fail-on against fix record watch'.split(' '),

@@ -184,6 +184,8 @@ async function loadRules(
     ...(environment === undefined ? {} : { environment }),
     ...(cache === undefined ? {} : { cache }),
     ...policiesAsked(args, reader, all),
+    // A check that names files, and an audit, keep the rules that they had in earlier releases.
+    takesNewest: args.positionals.length === 0 && !args.has('from') && settings.running === undefined,
     bundles,
   };
   const prepared = await withProgress(io, 'compiling policies', () => prepare(request, installation, reader));

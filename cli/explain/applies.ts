@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where a rule applies: in which environments of the Project, and how strictly.
 import type { Environment } from '../../engine/context/project.ts';
-import { readPack } from '../../engine/policy/index.ts';
+import { newestVersion, readPack, severityIn } from '../../engine/policy/index.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import type { OwnRule, Question } from './own.ts';
 
@@ -14,12 +14,16 @@ export interface Listed {
 
 const EFFECTS = { deny: 'denies', warn: 'warns', audit: 'reports only, and blocks nothing' } as const;
 
-/** The shipped rules that the packs of an environment hold. Without an environment it is the pack `baseline`. */
+/** The shipped rules that the packs of an environment hold. Without an environment it is the newest version of the pack `baseline`. */
 export function packRules(environment: Environment | undefined, question: Question): readonly Listed[] {
   const { installation, reader } = question;
-  const packs = environment === undefined ? [{ name: 'baseline' }] : (environment.packs ?? []);
-  const codes = packs.flatMap((pack) => readPack(installation.policies, pack, reader).rules);
-  return [...new Set(codes)].sort().flatMap((code) => readRulePage(installation.policies, code) ?? []);
+  const version = newestVersion(installation.policies, 'baseline');
+  const names = environment === undefined ? [{ name: 'baseline', version }] : (environment.packs ?? []);
+  const packs = names.map((name) => readPack(installation.policies, name, reader));
+  return [...new Set(packs.flatMap(({ rules }) => rules))]
+    .sort()
+    .flatMap((code) => readRulePage(installation.policies, code) ?? [])
+    .map((page) => ({ ...page, severity: severityIn(packs, page) }));
 }
 
 /** A rule without a title of its own is listed with its file. */

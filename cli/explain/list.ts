@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { environmentNamed } from '../../engine/context/project.ts';
+import { newestVersion } from '../../engine/policy/index.ts';
 import { oneLine } from '../escape/log.ts';
 import { wrap, wrapIndented } from '../output/layout.ts';
 import { type Listed, listed, packRules } from './applies.ts';
@@ -28,7 +29,9 @@ function listsOf(question: Question, own: readonly Listed[]): ReadonlyMap<string
     const isOwn = args.has('policy');
     return new Map([
       [
-        isOwn ? 'rules' : 'rules of the pack baseline',
+        isOwn
+          ? 'rules'
+          : `rules of the pack baseline, version ${newestVersion(question.installation.policies, 'baseline')}`,
         isOwn ? own : [...packRules(undefined, question), ...own],
       ],
     ]);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { newestVersion } from '../../engine/policy/packs/versions.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { write } from '../../project/ledger/state.ts';
@@ -82,7 +83,8 @@ async function createProject(
   const repository = await survey(directory, io, findInstallation());
   const guesses = guess(repository);
   await createState(directory, io);
-  write(project, adapt(projectText(guesses)), 0o644);
+  const version = newestVersion(findInstallation().policies, 'baseline');
+  write(project, adapt(projectText(guesses, version)), 0o644);
   const scope = scopeOf(guesses);
   const command = nextCommand(directory, scope, repository.sightings.length === 0);
   return { scope, lines: filesMade(directory, project), next: ['', `next: ${command}`] };

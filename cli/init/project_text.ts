@@ -4,14 +4,16 @@ import type { Guess } from './guess/guess.ts';
 import { STATE } from './state.ts';
 
 /** The text of a new `countersign.yaml`, with a comment for each guess. */
-export const projectText = (guesses: readonly Guess[]): string =>
+export const projectText = (guesses: readonly Guess[], packVersion: number): string =>
   [
     '# yaml-language-server: $schema=https://countersign.dev/schemas/project/v1alpha1.json',
     '# countersign init guessed these settings. The comments say from what: correct what is wrong.',
     'apiVersion: countersign.dev/v1alpha1',
     'kind: Project',
     'environments:',
-    ...guesses.flatMap((one, index) => environmentLines(one, one.cluster !== undefined || index === 0)),
+    ...guesses.flatMap((one, index) =>
+      environmentLines(one, one.cluster !== undefined || index === 0, packVersion),
+    ),
     '# what the webhook does with objects that belong to no environment; deny is safer once all namespaces are listed above',
     'unmapped: warn',
     'ledger:',
@@ -19,7 +21,7 @@ export const projectText = (guesses: readonly Guess[]): string =>
     '',
   ].join('\n');
 
-function environmentLines(guess: Guess, isClusterScoped: boolean): readonly string[] {
+function environmentLines(guess: Guess, isClusterScoped: boolean, packVersion: number): readonly string[] {
   const { name, tier, namespaces, cluster } = guess;
   return [
     `  # ${originOf(guess)}`,
@@ -43,16 +45,17 @@ function environmentLines(guess: Guess, isClusterScoped: boolean): readonly stri
     '    failOn: high',
     '    # faults that existed before only warn with: countersign check --against COMMIT',
     '    against: allow',
-    ...packLines(guess),
+    ...packLines(guess, packVersion),
   ];
 }
 
 /** Used if no image was found: the rule needs a registry, and images without one come from here. */
 const DEFAULT_REGISTRY = 'docker.io';
 
-const packLines = ({ registries }: Guess): readonly string[] => [
+const packLines = ({ registries }: Guess, packVersion: number): readonly string[] => [
   '    packs:',
   '      - name: baseline',
+  `        version: ${packVersion}`,
   '        parameters:',
   `          # ${registries.length === 0 ? 'no image was found, so enter your own; ' : ''}the registries that images may come from: host, or host/path`,
   '          images.registry:',

@@ -19,12 +19,14 @@ export {
   refuseUnmatched,
 } from './namespaces/index.ts';
 export {
+  newestVersion,
   type Pack,
   type PackName,
   packVersions,
   readLibraries,
   readPack,
   readPackSources,
+  severityIn,
 } from './packs/index.ts';
 export { checkParameters, defaultOf, refuseUnknownRules } from './parameters.ts';
 export { rulesOf } from './phase/index.ts';

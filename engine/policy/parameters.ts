@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { isRecord } from '../../attest/members.ts';
+import { isRecord, textsAt } from '../../attest/members.ts';
 import { compileSchema } from '../context/schema.ts';
 import { EngineError, type Problem } from '../error.ts';
 import type { Rule } from './rule.ts';
@@ -58,12 +58,18 @@ function checkOf({ code, parameters }: Rule): ReturnType<typeof compileSchema> {
   }
 }
 
+/** Names the parameters that the schema of a rule requires. */
+function requiredBy({ parameters }: Rule): string {
+  const names = textsAt(parameters, 'required').map((name) => JSON.stringify(name));
+  return names.length === 0 ? 'parameters' : `parameters (${names.join(', ')})`;
+}
+
 function faultsOf(rule: Rule, value: unknown): readonly Problem[] {
   if (rule.parameters === undefined) return [];
   const check = checkOf(rule);
   if (value === undefined && defaultOf(rule) !== undefined) return [];
   if (value === undefined)
-    return [{ message: `rule ${JSON.stringify(rule.code)} requires parameters, but none are set` }];
+    return [{ message: `rule ${JSON.stringify(rule.code)} requires ${requiredBy(rule)}, but none are set` }];
   return check(value).map(({ pointer, message }) => ({
     message: `${rule.code}: ${pointer || '/'}: ${message}`,
   }));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Environment } from '../../engine/context/project.ts';
-import { SEVERITIES, type Severity } from '../../engine/decide/finding.ts';
 import {
   type CompiledPolicy,
   defaultOf,
@@ -10,6 +9,7 @@ import {
   type Rule,
   readPack,
   readPackSources,
+  severityIn,
 } from '../../engine/policy/index.ts';
 import { compile, load } from './load.ts';
 import type { PolicyRequest, Tools } from './request.ts';
@@ -30,10 +30,9 @@ export async function loadPacks(
   const packs = choices.map((choice) => readPack(tools.installation.policies, choice, tools.reader));
   const sources = readPackSources(tools.installation.policies, packs);
   const name = packs.map(labelOf).join('+');
-  const severities = severitiesOf(packs);
   const compileRules = async (codes: readonly string[]): Promise<CompiledPolicy> => {
     const wanted = { name, sources, namespaces: { names: [], all: false }, codes };
-    return withSeverities(await compile(wanted, request, tools), severities);
+    return withSeverities(await compile(wanted, request, tools), packs);
   };
   const codes = [...new Set(packs.flatMap((pack) => pack.rules))].sort();
   const stated: Record<string, unknown> = Object.assign(
@@ -64,26 +63,11 @@ const labelOf = ({ name, version }: Pack): string => (version === 1 ? name : `${
 const needsParameters = (rule: Rule): boolean =>
   rule.parameters !== undefined && defaultOf(rule) === undefined;
 
-/** The severities that the packs set. If several packs have a rule, the worst one counts. */
-function severitiesOf(packs: readonly Pack[]): ReadonlyMap<string, Severity> {
-  const severities = new Map<string, Severity>();
-  for (const pack of packs)
-    for (const [code, severity] of Object.entries(pack.severities)) {
-      const known = severities.get(code);
-      if (known === undefined || SEVERITIES.indexOf(severity) < SEVERITIES.indexOf(known))
-        severities.set(code, severity);
-    }
-  return severities;
-}
-
-/** Sets the severities of packs in the entries of a policy. */
-const withSeverities = (
-  compiled: CompiledPolicy,
-  severities: ReadonlyMap<string, Severity>,
-): CompiledPolicy => ({
+/** Gives each rule the severity that it has in the packs. */
+const withSeverities = (compiled: CompiledPolicy, packs: readonly Pack[]): CompiledPolicy => ({
   ...compiled,
-  entries: compiled.entries.map((entry) => {
-    const severity = severities.get(entry.rule.code);
-    return severity === undefined ? entry : { ...entry, rule: { ...entry.rule, severity } };
-  }),
+  entries: compiled.entries.map((entry) => ({
+    ...entry,
+    rule: { ...entry.rule, severity: severityIn(packs, entry.rule) },
+  })),
 });

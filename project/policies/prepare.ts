@@ -8,6 +8,7 @@ import {
   DEFAULT_NAMESPACES,
   defaultOf,
   isBundlePath,
+  newestVersion,
   type Policy,
   refuseUnknownRules,
   refuseUnmatched,
@@ -64,7 +65,7 @@ async function loadAll(request: PolicyRequest, tools: Tools): Promise<Prepared> 
   const said = { notes: [], warnings: [] } satisfies Said;
   const notes: string[] = said.notes;
   const policies: Policy[] = [];
-  const packs = packsOf(request, notes);
+  const packs = packsOf(request, tools.installation, notes);
   const extras = extrasOf(request);
   refuseWeakened(request);
   if (packs.length > 0) policies.push(await loadPacks(packs, request, tools, notes));
@@ -175,12 +176,17 @@ function refuseWeakened({ environment, project, policies, data }: PolicyRequest)
     );
 }
 
-function packsOf(request: PolicyRequest, notes: string[]): readonly PackChoice[] {
+function packsOf(request: PolicyRequest, { policies }: Installation, notes: string[]): readonly PackChoice[] {
   if (request.environment !== undefined) return request.environment.packs ?? [];
   if (request.policies.length > 0) return [];
-  notes.push('neither an environment nor --policy is given: checking against the pack "baseline"');
-  return [{ name: 'baseline' }];
+  const version = request.takesNewest === true ? newestVersion(policies, DEFAULT_PACK) : 1;
+  notes.push(
+    `neither an environment nor --policy is given: checking against the pack ${JSON.stringify(DEFAULT_PACK)}${version === 1 ? '' : `, version ${version}`}`,
+  );
+  return [{ name: DEFAULT_PACK, version }];
 }
+
+const DEFAULT_PACK = 'baseline';
 
 function extrasOf(request: PolicyRequest): readonly Extra[] {
   const named = (request.project?.policies ?? []).map(

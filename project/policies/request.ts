@@ -27,6 +27,8 @@ export interface StatedPolicies {
 export interface PolicyRequest extends StatedPolicies {
   readonly project?: Project;
   readonly environment?: Environment;
+  /** Whether the newest version of the default pack judges, if neither an environment nor `--policy` is given. */
+  readonly takesNewest?: boolean;
   /** The cache for compiled policies. Absent if the command signs something. */
   readonly cache?: PolicyCache;
   readonly bundles: BundleSettings;

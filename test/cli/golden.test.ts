@@ -12,11 +12,12 @@ const FOLDER = relative(process.cwd(), join(import.meta.dirname, 'golden'));
 const EXPECTED = ['err', 'exit', 'out'];
 const cases = readdirSync(FOLDER).sort();
 
-/** Ids, how long something took, the pages of rules, and the digests of the shipped policies, which every change of a rule changes. */
+/** Ids, how long something took, the pages of rules, and what changes with the shipped rules: their digests and the size of the newest pack. */
 const settle = (text: string): string =>
   text
     .replace(/[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}/g, 'UUID')
     .replace(/\(\d+\.\d ms\)/g, '(N ms)')
+    .replace(/\d+ rules (?=\(baseline@)/g, 'N rules ')
     .replace(/ time="\d+\.\d+"/g, ' time="N"')
     .replace(/"durationNs": \d+/g, '"durationNs": 0')
     .replace(/"markdown": "# (?:[^"\\]|\\.)*"/g, '"markdown": "PAGE"')

@@ -37,6 +37,15 @@ function summary(decision: Decision, paint: Paint, files: Skipped | undefined): 
   ];
   const { objects, rules } = decision.evaluated;
   const left = skippedText(files);
-  const counted = `${parts.join(', ')} in ${plural(objects, 'object')}, ${plural(rules, 'rule')}`;
+  const counted = `${parts.join(', ')} in ${plural(objects, 'object')}, ${plural(rules, 'rule')}${versionedPacks(decision)}`;
   return `${paint(colour, word)}: ${counted}${left === undefined ? '' : `; ${oneLine(left)}`}`;
+}
+
+/** The name of a policy that consists of packs, at least one of them in a later version than the first: `baseline@2+network`. */
+const VERSIONED_PACKS = /^[a-z0-9+-]+@\d[a-z0-9@+-]*$/;
+
+/** Names the packs with their versions. First versions alone are not named, because scripts may read the line of earlier releases. */
+function versionedPacks({ policies }: Decision): string {
+  const packs = policies.find(({ name }) => VERSIONED_PACKS.test(name));
+  return packs === undefined ? '' : ` (${packs.name})`;
 }

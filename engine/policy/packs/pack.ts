@@ -67,6 +67,17 @@ export function readPack(policiesDirectory: string, wanted: PackName, reader: Ya
   };
 }
 
+/** The severity of a rule in these packs. The worst one counts, so that adding a pack never weakens another. */
+export function severityIn<Own extends string>(
+  packs: readonly Pack[],
+  { code, severity }: { readonly code: string; readonly severity: Own },
+): Severity | Own {
+  const stated = packs
+    .filter(({ rules }) => rules.includes(code))
+    .map((pack) => pack.severities[code] ?? severity);
+  return SEVERITIES.find((one) => stated.includes(one)) ?? severity;
+}
+
 const severitiesOf = (entries: readonly Entry[]): Record<string, Severity> =>
   Object.fromEntries(
     entries.flatMap(({ rule, severity }) =>

@@ -28,3 +28,7 @@ export function packVersions(policiesDirectory: string): ReadonlyMap<string, rea
 /** The versions of one pack, the newest last. Empty if there is no such pack. */
 export const versionsOf = (policiesDirectory: string, name: string): readonly number[] =>
   packVersions(policiesDirectory).get(name) ?? [];
+
+/** The newest version of a pack. */
+export const newestVersion = (policiesDirectory: string, name: string): number =>
+  versionsOf(policiesDirectory, name).at(-1) ?? 1;

@@ -68,9 +68,9 @@ describe('check without a path', () => {
     put('compose.yaml', 'services: {}\n');
     expect(await judged()).toEqual(['a', 'no object']);
     const { exit, out } = await check();
-    expect({ exit, out }).toEqual({
+    expect({ exit, out: out.replace(/\d+ rules/, 'N rules') }).toEqual({
       exit: 0,
-      out: '1 object from 1 file; 2 other files left out (--explain-files lists them)\nallowed: 0 failures, 0 warnings in 1 object, 14 rules\n',
+      out: '1 object from 1 file; 2 other files left out (--explain-files lists them)\nallowed: 0 failures, 0 warnings in 1 object, N rules (baseline@2)\n',
     });
   });
 

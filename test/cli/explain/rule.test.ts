@@ -145,7 +145,7 @@ environments:
   it('lists the rules of the pack baseline without a Project', async () => {
     const { exit, out } = await countersign(['explain']);
     expect(exit).toBe(0);
-    expect(out).toContain('rules of the pack baseline:\n  images.digest ');
+    expect(out).toContain('rules of the pack baseline, version 2:\n  images.latest ');
     expect(out).toContain('Every check also reports: approval.missing');
   });
 

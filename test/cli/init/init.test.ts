@@ -57,6 +57,7 @@ const OVERLAYS = `  # from overlays/production
     against: allow
     packs:
       - name: baseline
+        version: 2
         parameters:
           # the registries that images may come from: host, or host/path
           images.registry:
@@ -72,6 +73,7 @@ const OVERLAYS = `  # from overlays/production
     against: allow
     packs:
       - name: baseline
+        version: 2
         parameters:
           # the registries that images may come from: host, or host/path
           images.registry:

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { EngineError } from '../../../engine/error.ts';
 import {
-  packVersions,
+  newestVersion,
   readLibraries,
   readPack,
   readPackSources,
@@ -44,7 +44,7 @@ describe('a version of a pack', () => {
       rules: ['pod.x', 'pod.y', 'pod.z'],
       severities: { 'pod.x': 'low' },
     });
-    expect(packVersions(root).get('good')).toEqual([1, 2]);
+    expect(newestVersion(root, 'good')).toBe(2);
   });
 
   it('must exist', () => {

@@ -39,7 +39,12 @@ describe('parameters', () => {
   });
 
   it('that are missing are an error, because an unset list of registries must not allow every registry', () => {
-    expect(problems(RULES, {})).toEqual(['rule "images.registry" requires parameters, but none are set']);
+    expect(problems(RULES, {})).toEqual([
+      'rule "images.registry" requires parameters ("registries"), but none are set',
+    ]);
+    expect(problems([rule('a.b', { type: 'object' })], {})).toEqual([
+      'rule "a.b" requires parameters, but none are set',
+    ]);
   });
 
   it.each([
