@@ -20,6 +20,13 @@ export interface BenchFigures {
   readonly memoryBytes: number;
 }
 
+/** The steps that one rule takes alone over all objects, including the libraries that it uses. */
+export interface RuleCost {
+  readonly rule: string;
+  readonly fuel: number;
+}
+
+const SLOWEST_SHOWN = 5;
 const WARM_UP_SHARE = 0.25;
 /** Enough for percentiles. A longer run keeps no more samples. */
 const MAX_SAMPLES = 1_000_000;
@@ -68,7 +75,10 @@ const whole = (value: number): string => Math.round(value).toLocaleString('en-US
 
 /** The figures for a reader. */
 export function benchText(
-  figures: BenchFigures & { readonly module: { readonly bytes: number; readonly sha256: string } },
+  figures: BenchFigures & {
+    readonly module: { readonly bytes: number; readonly sha256: string };
+    readonly rules?: readonly RuleCost[];
+  },
 ): string {
   const { microseconds, module } = figures;
   return [
@@ -77,6 +87,12 @@ export function benchText(
     `fuel         ${whole(figures.fuel)} steps at most`,
     `memory       ${whole(figures.memoryBytes)} bytes at most`,
     `module       ${whole(module.bytes)} bytes, sha256:${module.sha256}`,
+    ...slowestLines((figures.rules ?? []).slice(0, SLOWEST_SHOWN)),
     '',
   ].join('\n');
 }
+
+const slowestLines = (rules: readonly RuleCost[]): readonly string[] =>
+  rules.map(
+    ({ rule, fuel }, index) => `${(index === 0 ? 'slowest' : '').padEnd(13)}${rule}: ${whole(fuel)} steps`,
+  );

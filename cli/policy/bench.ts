@@ -13,6 +13,9 @@ import {
   withoutTests,
 } from '../../engine/policy/index.ts';
 import { inputFor } from '../../engine/policy/input.ts';
+import { defaultOf } from '../../engine/policy/parameters.ts';
+import type { Entry, Style } from '../../engine/policy/rule.ts';
+import { setInputFor } from '../../engine/policy/set.ts';
 import { loadRego, type RegoProgram } from '../../engine/rego/index.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
@@ -27,10 +30,11 @@ import { type ExitCode, UsageError } from '../exit.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { NAMESPACE_FLAGS, namespacesOf } from '../flags/namespaces.ts';
 import { VERSION_FLAGS } from '../flags/version.ts';
-import type { Io } from '../io.ts';
+import { hostOf, type Io } from '../io.ts';
 import { benchText, measure } from '../output/bench.ts';
 import { withProgress } from '../output/progress.ts';
 import { inputOf } from './query.ts';
+import { costsOf, rulesAlone } from './slowest.ts';
 import {
   formatOf,
   numberOf,
@@ -93,8 +97,15 @@ async function bench(args: Args, io: Io, tools: Workbench): Promise<ExitCode> {
     { files: args.list('data') },
   );
   const compiled = await compile(args, policies, tools);
-  const calls = await callsOf(args, io, compiled, tools);
-  const program = load(args, { ...compiled, data: policies.data }, tools);
+  const inputs = args.has('entrypoint') ? undefined : await inputsOf(args, io, compiled, tools);
+  const calls = inputs === undefined ? [await ownCall(args, io, tools)] : callsOf(inputs);
+  const parameters = parametersOf(args, compiled, tools);
+  const load = (wasm: Uint8Array): RegoProgram =>
+    loadRego(wasm, {
+      data: Buffer.from(JSON.stringify({ ...policies.data, countersign: { parameters } })),
+      builtins: openRegoBuiltins(tools.installation.toolchain),
+    });
+  const program = load(compiled.wasm);
   const time = io.now();
   const figures = measure(
     calls.map(
@@ -105,7 +116,13 @@ async function bench(args: Args, io: Io, tools: Workbench): Promise<ExitCode> {
     durationMs,
   );
   const digest = createHash('sha256').update(compiled.wasm).digest('hex');
-  const result = { ...figures, module: { bytes: compiled.wasm.length, sha256: digest } };
+  const entries = inputs === undefined ? [] : runnable(compiled, parameters, io);
+  const rules = inputs && costsOf(load(await compileAlone(entries, policies, tools)), entries, inputs, time);
+  const result = {
+    ...figures,
+    module: { bytes: compiled.wasm.length, sha256: digest },
+    ...(rules && { rules }),
+  };
   io.out(format === 'json' ? `${jsonText(result, 2)}\n` : benchText(result));
   return 0;
 }
@@ -129,20 +146,31 @@ async function compile(
   return compiled;
 }
 
-function load(
-  args: Args,
-  { wasm, entries, data }: Pick<CompiledPolicy, 'wasm' | 'entries'> & Pick<PolicySources, 'data'>,
-  { installation, yaml }: Workbench,
-): RegoProgram {
+async function compileAlone(
+  entries: readonly Entry[],
+  { sources }: PolicySources,
+  { toolchain }: Workbench,
+): Promise<Uint8Array> {
+  const { source, entrypoints } = rulesAlone(entries);
+  return (await toolchain.build([...withoutTests(sources), source], { entrypoints, optimise: 0 })).wasm;
+}
+
+/** The entries that can be evaluated. A note names the rules whose required parameters are missing. */
+function runnable({ entries }: CompiledPolicy, parameters: object, io: Io): readonly Entry[] {
+  const isReady = ({ rule }: Entry): boolean =>
+    rule.parameters === undefined || defaultOf(rule) !== undefined || Object.hasOwn(parameters, rule.code);
+  const missing = new Set(entries.filter((entry) => !isReady(entry)).map(({ rule }) => rule.code));
+  if (missing.size > 0) hostOf(io).note(`not measured without --parameters: ${[...missing].join(', ')}`);
+  return entries.filter(isReady);
+}
+
+function parametersOf(args: Args, { entries }: CompiledPolicy, { yaml }: Workbench): object {
   const parameters = mergeMaps(args.list('parameters').map(readSource), yaml(), 'parameters');
   const rules = entries.map(({ rule }) => rule);
   // An entrypoint may read all parameters, whichever rule they are for.
   if (!args.has('entrypoint'))
     refuseUnknownRules([{ where: '--parameters', codes: Object.keys(parameters), policies: [{ rules }] }]);
-  return loadRego(wasm, {
-    data: Buffer.from(JSON.stringify({ ...data, countersign: { parameters } })),
-    builtins: openRegoBuiltins(installation.toolchain),
-  });
+  return parameters;
 }
 
 /** The objects of a file or folder, as `check` reads them. */
@@ -160,27 +188,38 @@ async function documentsAt(
   return withOthers(read, [{ styles }], { reader, isSigned: false }).all;
 }
 
-async function callsOf(
+async function ownCall(args: Args, io: Io, { installation }: Workbench): Promise<Call> {
+  const text = await inputOf(args, io, installation);
+  return {
+    entrypoint: args.text('entrypoint') ?? '',
+    input: text === undefined ? undefined : Buffer.from(text),
+  };
+}
+
+type Inputs = ReadonlyMap<Style, readonly Uint8Array[]>;
+
+const callsOf = (inputs: Inputs): readonly Call[] =>
+  [...inputs].flatMap(([style, all]) => all.map((input) => ({ entrypoint: entrypointOf(style), input })));
+
+/** The inputs of each style: one for each object, and a single one for rules over the set. */
+async function inputsOf(
   args: Args,
   io: Io,
   compiled: CompiledPolicy,
   { installation }: Workbench,
-): Promise<readonly Call[]> {
-  const entrypoint = args.text('entrypoint');
-  if (entrypoint !== undefined) {
-    const text = await inputOf(args, io, installation);
-    return [{ entrypoint, input: text === undefined ? undefined : Buffer.from(text) }];
-  }
+): Promise<Inputs> {
   const path = args.text('input');
   if (path === undefined)
     throw new UsageError('--input is missing', 'name manifests to evaluate, or use --entrypoint PATH');
   const styles = stylesOf(compiled.entries);
   const documents = await documentsAt(path, io, { installation, styles });
   const frame = { phase: 'check', operation: 'CREATE', context: '{}' } as const;
-  const calls = documents.flatMap((document) =>
-    styles.map((style) => ({ entrypoint: entrypointOf(style), input: inputFor(style, document, frame) })),
-  );
-  if (calls.length > 0) return calls;
+  const rules = compiled.entries.map(({ rule }) => rule);
+  const ofStyle = (style: Style): readonly Uint8Array[] =>
+    style === 'set'
+      ? [setInputFor(rules, documents, frame).input]
+      : documents.flatMap((document) => inputFor(style, document, frame) ?? []);
+  if (styles.length > 0) return new Map(styles.map((style) => [style, ofStyle(style)]));
   throw new EngineError('POLICY_EMPTY', 'there is no rule to evaluate', {
     hint: 'name what to evaluate with --entrypoint',
   });

@@ -21,11 +21,14 @@ export const reference = (path: readonly string[]): string =>
 function ruleOf(entry: Entry): string {
   return [
     `${entry.rule.style}[${JSON.stringify(entry.key)}] := value if {`,
-    `\tvalue := ${reference(entry.path)}${withParameters(entry.rule)}`,
+    `\tvalue := ${expressionOf(entry)}`,
     '\tvalue != set()',
     '}',
   ].join('\n');
 }
+
+/** Writes the Rego expression that evaluates an entry with the parameters of its rule. */
+export const expressionOf = ({ path, rule }: Entry): string => `${reference(path)}${withParameters(rule)}`;
 
 /** Optional parameters need a default here. A reference to missing parameters would be undefined, and the whole rule with it. */
 function withParameters(rule: Rule): string {
@@ -49,6 +52,6 @@ export function entrypointSource(entries: readonly Entry[]): RegoSource {
 
 /** Returns the styles of these entries in a fixed order. */
 export function stylesOf(entries: readonly Entry[]): readonly Style[] {
-  const styles: readonly Style[] = ['native', 'conftest', 'admission', 'gatekeeper'];
+  const styles: readonly Style[] = ['native', 'conftest', 'admission', 'gatekeeper', 'set'];
   return styles.filter((style) => entries.some((entry) => entry.rule.style === style));
 }

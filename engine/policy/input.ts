@@ -54,6 +54,18 @@ export function nativeInput(document: Document, frame: InputFrame): Uint8Array {
   return join(parts);
 }
 
+/** Builds the input of a rule over a set from the JSON of its objects, which must contain no values of Secrets. */
+export function setInput(
+  objects: readonly Uint8Array[],
+  { context, operation, phase }: InputFrame,
+): Uint8Array {
+  return join([
+    `{"apiVersion":"${VERSION}","context":${context},"images":[],"kind":"Input","objects":[`,
+    ...objects.flatMap((object, index) => (index === 0 ? [object] : [',', object])),
+    `],"operation":"${operation}","phase":"${phase}"}`,
+  ]);
+}
+
 /** Returns only claims about images of this object, because claims about other images say nothing about it. */
 function claimsAbout(images: readonly Image[], claims: Claims): readonly string[] {
   const digests = new Set(images.map(({ digest }) => digest ?? '').sort());
@@ -79,6 +91,8 @@ export function inputFor(style: Style, document: Document, frame: InputFrame): U
       return admissionInput(document, frame);
     case 'gatekeeper':
       return gatekeeperInput(document, frame);
+    case 'set':
+      return undefined;
   }
 }
 

@@ -71,6 +71,26 @@ export function nativeRule(module: RegoModuleInfo, code: string): Rule {
 }
 
 /**
+ * Returns the rule that a module below `countersign.set` defines. Its metadata is that of a native rule, and may list `custom.kinds`.
+ * @throws {EngineError} POLICY_METADATA
+ */
+export function setRule(module: RegoModuleInfo, code: string): Rule {
+  const rule: Rule = { ...nativeRule(module, code), style: 'set' };
+  if (rule.actsAt === 'admission')
+    throw metadataError(module, ['metadata "custom.acts_at" of a rule over a set must be check']);
+  const kinds = at(annotationOf(module), 'custom', 'kinds');
+  if (kinds === undefined) return { ...rule, actsAt: 'check' };
+  if (Array.isArray(kinds) && kinds.length > 0 && kinds.every(isKind))
+    return { ...rule, actsAt: 'check', kinds };
+  throw metadataError(module, [
+    'metadata "custom.kinds" must be a list of kinds, such as [Deployment, Service]',
+  ]);
+}
+
+const isKind = (value: unknown): value is string =>
+  typeof value === 'string' && /^[A-Z][A-Za-z0-9]*$/.test(value);
+
+/**
  * Returns the rule that a `deny…`, `violation…` or `warn…` of a Conftest module defines. Metadata is optional, and
  * the default severity is medium.
  */

@@ -4,10 +4,13 @@ import type { Severity } from '../decide/finding.ts';
 /**
  * The program that a rule is written for, which determines its `input`. `native` rules get the input of Countersign.
  * `conftest` rules get the object itself, and `admission` rules get an AdmissionReview, as from OPA's admission
- * control. `gatekeeper` rules get `{review, parameters}`.
+ * control. `gatekeeper` rules get `{review, parameters}`. `set` rules are native rules that get all objects of a check at once.
  */
-export type Style = 'native' | 'conftest' | 'admission' | 'gatekeeper';
+export type Style = 'native' | 'conftest' | 'admission' | 'gatekeeper' | 'set';
 export type Effect = 'fail' | 'warn' | 'exception';
+
+/** Whether rules of this style are written for Countersign. They never see the values of a Secret. */
+export const isNative = (style: Style): boolean => style === 'native' || style === 'set';
 
 /**
  * A rule as reports and records name it. A native rule is a package. A Conftest rule is one `deny…`, `violation…` or
@@ -30,6 +33,8 @@ export interface Rule {
    * its metadata limits it to pipeline checks.
    */
   readonly actsAt?: 'admission' | 'check';
+  /** The kinds of objects that a rule over a set needs. Absent if it needs all. */
+  readonly kinds?: readonly string[];
   /** JSON Schema of `input.parameters`. Absent if the rule takes none. */
   readonly parameters?: unknown;
 }

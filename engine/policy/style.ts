@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EngineError } from '../error.ts';
 import type { RegoModuleInfo, RegoSource } from '../toolchain/rego.ts';
-import { conftestRule, nativeRule } from './metadata.ts';
+import { conftestRule, nativeRule, setRule } from './metadata.ts';
 import { isChosen, type Namespaces } from './namespaces/index.ts';
 import type { Effect, Entry, Rule } from './rule.ts';
 
@@ -10,10 +10,12 @@ const SET = 'countersign.set.';
 const OURS = 'countersign';
 const LIBRARY = 'countersign.lib';
 
-/** Returns the code of a native rule: its package below `countersign.rules.`, with `_` written as `-`. */
+/** Returns the code of a native rule: its package below `countersign.rules.` or `countersign.set.`, with `_` written as `-`. */
 export function nativeCode(packageName: string): string {
-  return packageName.slice(NATIVE.length).replaceAll('_', '-');
+  return packageName.split('.').slice(2).join('.').replaceAll('_', '-');
 }
+
+const isNativePackage = (name: string): boolean => name.startsWith(NATIVE) || name.startsWith(SET);
 
 const isTest = (module: RegoModuleInfo): boolean =>
   module.file.endsWith('_test.rego') || module.package.endsWith('_test');
@@ -43,7 +45,7 @@ function nativeEntries(module: RegoModuleInfo): Entry[] {
       },
     );
   }
-  const rule = nativeRule(module, code);
+  const rule = module.package.startsWith(SET) ? setRule(module, code) : nativeRule(module, code);
   return [...names].sort().map((name) => entry(module, name, name === 'deny' ? 'fail' : 'warn', rule));
 }
 
@@ -67,18 +69,25 @@ const isWithin = (name: string, parent: string): boolean => name === parent || n
  */
 function refuseReserved(module: RegoModuleInfo): void {
   const { file, package: name } = module;
-  if (!isWithin(name, OURS) || name.startsWith(NATIVE) || isWithin(name, LIBRARY)) return;
-  const location = { file, line: 1, column: 1 };
-  const [message, hint] = name.startsWith(SET)
-    ? [
-        'rules over a whole set are not available',
-        'write the rule for one object at a time, below countersign.rules',
-      ]
-    : [
-        'no rules are read from this package',
-        'put native rules below countersign.rules, such as countersign.rules.pod.x, and libraries below countersign.lib',
-      ];
-  throw new EngineError('POLICY_METADATA', `${message}: package ${JSON.stringify(name)}`, { location, hint });
+  if (!isWithin(name, OURS) || isNativePackage(name) || isWithin(name, LIBRARY)) return;
+  throw new EngineError(
+    'POLICY_METADATA',
+    `no rules are read from this package: package ${JSON.stringify(name)}`,
+    {
+      location: { file, line: 1, column: 1 },
+      hint: 'put native rules below countersign.rules, such as countersign.rules.pod.x, and libraries below countersign.lib',
+    },
+  );
+}
+
+/** Refuses a rule over a set that has the code of a rule over one object. The two would share parameters and waivers. */
+function refuseSameCode({ file, package: name }: RegoModuleInfo, modules: readonly RegoModuleInfo[]): void {
+  const twin = `${NATIVE}${name.slice(SET.length)}`;
+  if (!name.startsWith(SET) || !modules.some((other) => other.package === twin)) return;
+  throw new EngineError('POLICY_METADATA', `two rules have the code ${JSON.stringify(nativeCode(name))}`, {
+    location: { file, line: 1, column: 1 },
+    hint: `rename the package ${name} or ${twin}`,
+  });
 }
 
 /**
@@ -92,6 +101,7 @@ export function entriesOf(modules: readonly RegoModuleInfo[], namespaces: Namesp
   for (const module of modules) {
     if (isTest(module)) continue;
     refuseReserved(module);
+    refuseSameCode(module, modules);
     for (const offered of offeredBy(module, namespaces)) {
       if (!found.has(offered.key)) found.set(offered.key, offered);
     }
@@ -100,7 +110,7 @@ export function entriesOf(modules: readonly RegoModuleInfo[], namespaces: Namesp
 }
 
 function offeredBy(module: RegoModuleInfo, namespaces: Namespaces): readonly Entry[] {
-  if (module.package.startsWith(NATIVE)) return nativeEntries(module);
+  if (isNativePackage(module.package)) return nativeEntries(module);
   if (isWithin(module.package, OURS)) return [];
   return isChosen(namespaces, module.package) ? conftestEntries(module) : [];
 }

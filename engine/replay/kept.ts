@@ -11,6 +11,7 @@ import { EngineError } from '../error.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
 import type { ChangeOrigin } from '../people/approval.ts';
 import type { Standing } from '../people/standing.ts';
+import { isNative } from '../policy/rule.ts';
 import type { Unrepeatable } from '../record/predicate.ts';
 import { isHidden } from '../record/redact.ts';
 import { isSecret } from '../record/secret.ts';
@@ -113,7 +114,7 @@ export function keep({ change, rules, decision, unmapped }: Judged): Kept {
   // `Buffer.from` may return a slice of Node's shared pool, and the whole pool would then be sent to another thread.
   const bytes = new TextEncoder().encode(JSON.stringify(written));
   const values = [...change.documents.map(({ value }) => value), ...(old === undefined ? [] : [old.value])];
-  const seesValues = rules.policies.some(({ styles }) => styles.some((style) => style !== 'native'));
+  const seesValues = rules.policies.some(({ styles }) => !styles.every(isNative));
   const because: Unrepeatable[] = [
     ...(seesValues && values.some(isSecret) ? (['secret-values'] as const) : []),
     ...(decision.findings.some(isHidden) ? (['hidden-path'] as const) : []),

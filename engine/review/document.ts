@@ -10,7 +10,7 @@ import { EngineError } from '../error.ts';
 import type { Document } from '../manifest/index.ts';
 import { type InputFrame, inputFor } from '../policy/input.ts';
 import type { Evaluation, Policy } from '../policy/policy.ts';
-import type { Style } from '../policy/rule.ts';
+import { isNative, type Style } from '../policy/rule.ts';
 import { inputLine } from '../record/inputs.ts';
 import { objectOf } from '../record/set.ts';
 import type { Earlier } from './earlier.ts';
@@ -61,7 +61,7 @@ export function reviewDocument(
         earlierLines.push(inputLine(style, before, earlier.document));
       }
     }
-    if (policy.styles.includes('native') && document.isOther !== true)
+    if (policy.styles.some(isNative) && document.isOther !== true)
       findings.push(kindFindings(document.id !== undefined, object));
   }
   const where = { phase: frame.phase, environment: rules.environment };
@@ -70,8 +70,9 @@ export function reviewDocument(
     findings.push(encryptedFindings(document, object, rules.schema !== undefined));
   const faults = rules.schema?.findingsOf(document, object) ?? [];
   findings.push(faults.map((one) => ({ ...one, result: limitedBy(failOn, one.result, one.severity) })));
-  if (inputs.size === 0 && rules.policies.length > 0) {
-    findings.push([notApplicable(frame.operation, object)]);
+  const skipped = inputs.size === 0 ? skippedFinding(rules, frame, object) : undefined;
+  if (skipped !== undefined) {
+    findings.push([skipped]);
     ran.push(NOT_APPLICABLE);
   }
   return {
@@ -82,6 +83,19 @@ export function reviewDocument(
       ...new Set(earlierLines),
     ],
   };
+}
+
+/** Says why no rule has evaluated an object on its own. Undefined if there are no policies, or if rules over the set evaluate it. */
+function skippedFinding(
+  { policies }: EnvironmentRules,
+  { phase, operation }: InputFrame,
+  object: Finding['object'],
+): Finding | undefined {
+  if (policies.length === 0) return undefined;
+  const finding = notApplicable(operation, object);
+  if (!policies.every(({ styles }) => styles.length === 1 && styles[0] === 'set')) return finding;
+  const message = 'no rule evaluates a single object: rules over a set run only in a pipeline check';
+  return phase === 'check' ? undefined : { ...finding, message };
 }
 
 /**

@@ -17,6 +17,7 @@ import type { Change, Judge, Judgement, ReviewFacts } from './change.ts';
 import { type Reviewed, reviewDocument } from './document.ts';
 import { earlierOf, oldOf, redactorFor } from './earlier.ts';
 import { codesOf, type EnvironmentRules, type JudgedEnvironment, unionOf, unmappedFinding } from './rules.ts';
+import { reviewSet } from './set.ts';
 
 /** Opens the judge of one environment. The functions of this file follow the evaluation from top to bottom. */
 export function openJudge(rules: EnvironmentRules): Judge {
@@ -63,9 +64,10 @@ export function review(
   const listed = rules.standing === undefined ? undefined : setOf(change);
   const at = { environment: rules.environment?.name, change, setDigest: listed?.digest ?? '', time };
   const stand = standAt(rules.standing, at);
+  const withSet = reviewSet(rules, change.documents, frame, time);
   const reviewed = change.documents.map((document, index) => {
     const earlier = earlierOf(change, document);
-    const one = reviewDocument(rules, document, { ...frame, earlier }, time);
+    const one = withSet(reviewDocument(rules, document, { ...frame, earlier }, time), document);
     // A held document is read from its file again on each use, so its digest is computed while its content is in memory.
     if (document.isHeld === true && change.operation !== 'DELETE') listedDigest(document);
     onProgress?.(index + 1, change.documents.length);
@@ -171,9 +173,12 @@ function contextOf(rules: EnvironmentRules, { oidc }: Change, time: Date): strin
   return canonicalText({
     time: time.toISOString(),
     ...(oidc === undefined ? {} : { oidc }),
-    ...(environment === undefined ? {} : { environment: { name: environment.name, tier: environment.tier } }),
+    ...(environment === undefined ? {} : { environment: shownToRules(environment) }),
   });
 }
+
+const shownToRules = ({ name, tier, kubernetes }: JudgedEnvironment): Record<string, string> =>
+  kubernetes === undefined ? { name, tier } : { kubernetes, name, tier };
 
 function frameOf(change: Change, context: string): InputFrame {
   const old = oldOf(change);

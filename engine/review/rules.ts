@@ -11,6 +11,8 @@ import type { ObjectSchema } from '../schema/index.ts';
 export interface JudgedEnvironment {
   readonly name: string;
   readonly tier: string;
+  /** The version of Kubernetes that the environment states, such as `1.34`. */
+  readonly kubernetes?: string;
   /** The cluster that an allow of a check is limited to. `namespaces` limits the allow further. */
   readonly cluster?: string;
   readonly namespaces?: readonly string[];

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the objects of what was found, and keeps going where a part of a searched folder cannot be read.
+
 import { EngineError, type Source } from '../../engine/index.ts';
 import { type Document, readDocuments } from '../../engine/manifest/index.ts';
 import type { Policy } from '../../engine/policy/index.ts';
+import { isNative } from '../../engine/policy/rule.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import type { ReadSources } from './sources.ts';
 
@@ -92,9 +94,10 @@ export function withOthers(
 ): JudgedObjects {
   const others = read.inputs.searched?.others ?? [];
   const styles = new Set(policies.flatMap((policy) => policy.styles));
-  const isForAny = styles.has('conftest') && !(isSigned && styles.has('native'));
+  const hasNative = [...styles].some(isNative);
+  const isForAny = styles.has('conftest') && !(isSigned && hasNative);
   const more = isForAny && others.length > 0 ? othersIn(others, reader) : [];
-  const all = [...read.all, ...(styles.has('native') ? more.map(asOther) : more)];
+  const all = [...read.all, ...(hasNative ? more.map(asOther) : more)];
   if (all.length === 0) throw nothingIn(read.inputs);
   if (more.length === 0) return read;
   return { ...read, all, inputs: { ...read.inputs, sources: [...read.inputs.sources, ...others] } };

@@ -137,6 +137,7 @@ function unprovidedText({ file, line, reference }: DataRead): string {
 const judgedEnvironment = (environment: Environment): JudgedEnvironment => ({
   name: environment.name,
   tier: environment.tier,
+  ...(environment.kubernetes === undefined ? {} : { kubernetes: environment.kubernetes }),
   ...(environment.cluster === undefined ? {} : { cluster: environment.cluster }),
   ...(environment.namespaces === undefined ? {} : { namespaces: environment.namespaces }),
   startWithin: startSeconds(environment),

@@ -156,6 +156,16 @@ describe('policy test --watch', () => {
 });
 
 describe('policy bench', () => {
+  it('names the slowest rule first', async () => {
+    const rules =
+      'deny_fast contains "a" if input.a\ndeny_slow contains "b" if { some n in numbers.range(1, 500); n == input.b }';
+    const folder = folderOf('slowest', { 'main.rego': `package main\n${rules}\n` });
+    const { out } = await countersign(['policy', 'bench', folder, '--input', '-', '--duration', '1ms'], {
+      input: '{"kind":"Pod","apiVersion":"v1"}',
+    });
+    expect(out).toMatch(/\nslowest {6}main\.deny_slow: [\d,]+ steps\n {13}main\.deny_fast: [\d,]+ steps\n$/);
+  });
+
   it('reports the cost of a decision, the same each time', async () => {
     const folder = folderOf('bench', { 'main.rego': POLICY });
     const bench = async (): Promise<Record<string, unknown>> => {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EngineError } from '../../error.ts';
-import type { Rule } from '../rule.ts';
+import { isNative, type Rule } from '../rule.ts';
 import { isGlob, parseGlob } from './glob.ts';
 
 /** The packages that Conftest rules are read from. Conftest's default is `main`. */
@@ -33,7 +33,7 @@ export function malformedName(names: readonly string[]): string | undefined {
 export function refuseUnmatched(namespaces: Namespaces, rules: readonly Rule[]): void {
   if (namespaces === DEFAULT_NAMESPACES || namespaces.all) return;
   const packages = rules
-    .filter(({ style }) => style !== 'native')
+    .filter(({ style }) => !isNative(style))
     .map(({ code }) => code.slice(0, code.lastIndexOf('.')));
   const missing = namespaces.names.find((name) => !packages.some((one) => fits(name, one)));
   if (missing === undefined) return;

@@ -4,7 +4,7 @@
 import { EngineError } from '../../error.ts';
 import type { RegoSource } from '../../toolchain/rego.ts';
 import { type DataPath, packageOf } from '../bundle/roots.ts';
-import type { Entry, Style } from '../rule.ts';
+import { type Entry, isNative, type Style } from '../rule.ts';
 import type { FormMember } from './arguments.ts';
 import { segmentsOf } from './references.ts';
 
@@ -141,7 +141,7 @@ export function withStyles(
 ): readonly Entry[] {
   const rules = entries
     .filter(({ effect }) => effect !== 'exception')
-    .map((entry) => (entry.rule.style === 'native' ? entry : withStyle(entry, reads(entry), sources)));
+    .map((entry) => (isNative(entry.rule.style) ? entry : withStyle(entry, reads(entry), sources)));
   const exceptions = entries
     .filter(({ effect }) => effect === 'exception')
     .flatMap((entry) => {

@@ -3,7 +3,7 @@
 import { EngineError } from '../../error.ts';
 import type { RegoSource, RegoToolchain } from '../../toolchain/rego.ts';
 import { reference } from '../entrypoint.ts';
-import type { Entry } from '../rule.ts';
+import { type Entry, isNative } from '../rule.ts';
 import { inputReadsIn, memberOfDoubt, memberOfWhole, textOfRules } from './arguments.ts';
 import { haveOneStyle, type InputRead, mayHaveForms, withStyles } from './forms.ts';
 import { mentionedIn, segmentsOf } from './references.ts';
@@ -36,7 +36,7 @@ export async function readingsOf(
   toolchain: RegoToolchain,
 ): Promise<Readings> {
   const own = sources.filter(({ text }) => !/^package\s+countersign\.lib\b/m.test(text));
-  const hasForms = entries.some(({ rule }) => rule.style !== 'native') && mayHaveForms(own);
+  const hasForms = entries.some(({ rule }) => !isNative(rule.style)) && mayHaveForms(own);
   if (entries.length === 0 || !(hasForms || own.some(readsData))) return { entries, reads: [] };
   const asked = (some: readonly Entry[]): Promise<InputRead> => readBy(sources, some, toolchain);
   const all = await asked(entries);

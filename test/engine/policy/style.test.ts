@@ -129,12 +129,12 @@ describe('no rules are offered', () => {
     );
   });
 
-  it('over whole sets yet, and that is an error', () => {
+  it('by a rule over a set that has the code of another rule', () => {
     expectThrown(
-      () => offered([moduleOf('countersign.set.x', ['deny'])]),
+      () => offered([moduleOf('countersign.set.x', ['deny']), moduleOf('countersign.rules.x', ['deny'])]),
       EngineError,
       'POLICY_METADATA',
-      'rules over a whole set are not available: package "countersign.set.x"',
+      'two rules have the code "x"',
     );
   });
 
