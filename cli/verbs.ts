@@ -224,10 +224,30 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'check policies strictly',
     load: async () => (await import('./policy/check.ts')).policyCheck,
   },
+  'policy new': {
+    task: 'policies',
+    summary: 'create a rule with its tests and its page',
+    load: async () => (await import('./policy/new/new.ts')).policyNew,
+  },
   'policy test': {
     task: 'policies',
     summary: 'run the tests of policies',
     load: async () => (await import('./policy/test.ts')).policyTest,
+  },
+  'policy lint': {
+    task: 'policies',
+    summary: 'find likely mistakes in rules',
+    load: async () => (await import('./policy/lint/lint.ts')).policyLint,
+  },
+  'policy doc': {
+    task: 'policies',
+    summary: 'write pages and a site about rules',
+    load: async () => (await import('./policy/doc/doc.ts')).policyDoc,
+  },
+  'policy editor': {
+    task: 'policies',
+    summary: 'prepare a folder for editors that use Regal',
+    load: async () => (await import('./policy/editor.ts')).policyEditor,
   },
   'policy fmt': {
     task: 'policies',

@@ -34,7 +34,7 @@ const PACKAGES: Readonly<Record<Folder, readonly string[]>> = {
     'pg-connection-string',
   ],
   engine: ['@open-policy-agent/opa-wasm', 'yaml', 'ajv', 're2js'],
-  pages: [],
+  pages: ['marked'],
   project: [],
   webhook: ['express', '@kubernetes/client-node', 'prom-client', 'pkijs', 'asn1js'],
   cli: [],

@@ -80,7 +80,8 @@ async function rulesAt(
   return entriesOf(modules, namespaces).map(({ rule, path: parts }) => ownRule(rule, parts, modules));
 }
 
-function ownRule(rule: Rule, parts: readonly string[], modules: readonly RegoModuleInfo[]): OwnRule {
+/** Finds the file and the description of a rule. `parts` is its path below `data`. */
+export function ownRule(rule: Rule, parts: readonly string[], modules: readonly RegoModuleInfo[]): OwnRule {
   const name = parts.slice(0, -1).join('.');
   const inPackage = modules.filter((module) => module.package === name);
   const annotations = inPackage.flatMap((module) => module.annotations);
@@ -107,7 +108,7 @@ export function pageOf({ rule, description, file }: OwnRule): string {
 }
 
 /** The top members of a JSON Schema with their types. */
-function parameterLines(schema: unknown): readonly string[] {
+export function parameterLines(schema: unknown): readonly string[] {
   const properties = at(schema, 'properties');
   const required = at(schema, 'required');
   if (!isRecord(properties)) return ['The rule takes parameters.'];

@@ -70,7 +70,7 @@ async function check(args: Args, io: Io, bench: Workbench): Promise<ExitCode> {
 }
 
 /** Rules of Gatekeeper and OPA are seldom in the package `main`, which alone is read without a flag. */
-function noRule(unread: readonly string[]): EngineError {
+export function noRule(unread: readonly string[]): EngineError {
   const [first] = unread;
   if (first === undefined)
     return new EngineError('POLICY_EMPTY', 'there is no rule in these files', {

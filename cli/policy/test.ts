@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type PolicyTestReport, runTests } from '../../engine/policy/index.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
+import type { RegoSource } from '../../engine/toolchain/rego.ts';
 import type { Args, Verb } from '../args.ts';
 import { jsonText } from '../escape/json.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
@@ -14,7 +15,8 @@ import {
   formatOf,
   numberOf,
   pathsOf,
-  readPolicies,
+  readOwn,
+  shippedLibraries,
   spanMsOf,
   type Workbench,
   withWorkbench,
@@ -65,13 +67,15 @@ async function test(args: Args, io: Io, bench: Workbench): Promise<ExitCode> {
   const run = args.text('run');
   const paths = pathsOf(args);
   const documents = { files: args.list('data'), whole: paths };
-  const { sources, data } = await readPolicies(paths, { args, io, bench }, documents);
-  const report = await runTests(sources, bench.toolchain, {
+  const { sources, data } = await readOwn(paths, { args, io, bench }, documents);
+  const libraries = shippedLibraries(sources, bench);
+  const whole = await runTests([...sources, ...libraries], bench.toolchain, {
     data,
     builtins: openRegoBuiltins(bench.installation.toolchain),
     ...(run === undefined ? {} : { run }),
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
   });
+  const report = withoutCoverageOf(libraries, whole);
   const options = { verbose: args.has('verbose'), coverage: args.has('coverage') };
   if (format === 'json') io.out(`${jsonText(report, 2)}\n`);
   else io.out(format === 'junit' ? testsJunit(report) : testsText(report, options));
@@ -82,6 +86,15 @@ async function test(args: Args, io: Io, bench: Workbench): Promise<ExitCode> {
       'hint: --coverage prints which lines no test reached\n',
   );
   return 1;
+}
+
+/** Leaves the shipped libraries out of the coverage, because the tests of a rule cannot be expected to cover them. */
+function withoutCoverageOf(libraries: readonly RegoSource[], report: PolicyTestReport): PolicyTestReport {
+  if (libraries.length === 0) return report;
+  const coverage = report.coverage.filter(({ file }) => !libraries.some((library) => library.file === file));
+  const covered = coverage.reduce((sum, one) => sum + one.covered, 0);
+  const lines = coverage.reduce((sum, one) => sum + one.notCovered.length, covered);
+  return { ...report, coverage, percent: (100 * covered) / Math.max(1, lines) };
 }
 
 function exitOf({ tests }: PolicyTestReport): ExitCode {

@@ -93,10 +93,14 @@ export async function readPolicies(
   { files = [], whole = [] }: Documents = {},
 ): Promise<PolicySources> {
   const { sources, data, notes } = await readOwn(paths, asked, { files, whole });
+  return { sources: [...sources, ...shippedLibraries(sources, asked.bench)], data, notes };
+}
+
+/** The shipped libraries that these sources import, unless the sources bring their own. */
+export function shippedLibraries(sources: readonly RegoSource[], { installation }: Workbench): readonly RegoSource[] {
   const brings = sources.some((source) => /^package countersign\.lib\./m.test(source.text));
   const needs = sources.some((source) => source.text.includes('data.countersign.lib.'));
-  const libraries = needs && !brings ? readLibraries(asked.bench.installation.policies, sources) : [];
-  return { sources: [...sources, ...libraries], data, notes };
+  return needs && !brings ? readLibraries(installation.policies, sources) : [];
 }
 
 /** Reads exactly what is at these paths, without the shipped libraries. @throws {EngineError} as readPolicies */

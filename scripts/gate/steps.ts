@@ -27,6 +27,7 @@ export const CORE: readonly Step[] = [
   { name: 'documentation', command: npm('test:docs') },
   { name: 'demo', command: npm('demo') },
   { name: 'policies: check', command: countersign('policy', 'check', 'policies') },
+  { name: 'policies: lint', command: countersign('policy', 'lint', 'policies') },
   { name: 'policies: test', command: countersign('policy', 'test', 'policies') },
   { name: 'third-party notices are complete', command: npm('notices', '--', '--check') },
 ];

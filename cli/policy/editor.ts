@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+import { existsSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { readRegoSources, withoutTests } from '../../engine/policy/index.ts';
+import { BUILTINS } from '../../engine/rego/builtins/table.ts';
+import { findInstallation } from '../../project/installation.ts';
+import type { Args, Verb } from '../args.ts';
+import { oneLine } from '../escape/log.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { createFile, replaceFile } from './create.ts';
+
+export const policyEditor: Verb = {
+  name: 'policy editor',
+  summary: 'Prepares a folder for editors that use Regal, the language server for Rego.',
+  positionals: '[DIR]',
+  details: 'DIR is the folder that you open in the editor (default: this folder). Existing settings are not changed.\nRun the command again after an update of Countersign, to renew the copies of its libraries.',
+  flags: {},
+  run: async (args, io) => prepare(args, io),
+};
+
+/** Countersign reads no rules from hidden folders, so these copies never take part in a decision. */
+const LIBRARIES = '.countersign-lib';
+
+function prepare({ positionals: [folder = '.', more] }: Args, io: Io): ExitCode {
+  if (more !== undefined) throw new UsageError('more than one folder is given', 'countersign policy editor [DIR]');
+  const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
+  // Regal refuses a folder that has both forms of its settings.
+  const settings = existsSync(join(folder, '.regal.yaml')) ? '.regal.yaml' : '.regal/config.yaml';
+  for (const [name, text, purpose] of [
+    [settings, regalSettings(), 'the settings of Regal'],
+    ['.vscode/extensions.json', json({ recommendations: ['tsandall.opa'] }), 'recommends the extension for VS Code'],
+  ] as const) {
+    const file = join(folder, name);
+    const isThere = existsSync(file);
+    if (!isThere) createFile(file, text);
+    io.out(`${oneLine(file)}: ${isThere ? 'exists and was not changed' : purpose}\n`);
+  }
+  copyLibraries(join(folder, LIBRARIES));
+  io.out(`${oneLine(join(folder, LIBRARIES))}: copies of the shipped libraries, which Git ignores\n`);
+  return 0;
+}
+
+function copyLibraries(target: string): void {
+  const shipped = join(findInstallation().policies, 'lib');
+  replaceFile(join(target, '.gitignore'), '*\n');
+  for (const { file, text } of withoutTests(readRegoSources(shipped))) replaceFile(join(target, relative(shipped, file)), text);
+}
+
+function regalSettings(): string {
+  const refused = [...BUILTINS].filter(([, kind]) => kind === 'refused').map(([name]) => `        - ${name}`);
+  return `# Settings of Regal for rules of Countersign.
+rules:
+  idiomatic:
+    # The folder of a rule is CATEGORY/NAME, without countersign/rules.
+    directory-package-mismatch:
+      level: ignore
+    # Countersign finds deny and warn by their names.
+    no-defined-entrypoint:
+      level: ignore
+  custom:
+    # Countersign refuses these builtins in rules.
+    forbidden-function-call:
+      level: error
+      ignore:
+        files: ["*_test.rego"]
+      forbidden-functions:
+${refused.sort().join('\n')}
+`;
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { RegoSource } from '../../../engine/toolchain/rego.ts';
+import type { Args, Verb } from '../../args.ts';
+import { jsonText } from '../../escape/json.ts';
+import { oneLine } from '../../escape/log.ts';
+import { type ExitCode, UsageError } from '../../exit.ts';
+import { NAMESPACE_FLAGS } from '../../flags/namespaces.ts';
+import { VERSION_FLAGS } from '../../flags/version.ts';
+import { withProgress } from '../../output/progress.ts';
+import { plural } from '../../output/text/summary.ts';
+import { readAuthored } from '../authored.ts';
+import { formatOf, type PolicyTask, withWorkbench } from '../workbench.ts';
+import { remarksOf } from './checks.ts';
+import { CHECKS, type Remark } from './remark.ts';
+
+export const policyLint: Verb = {
+  name: 'policy lint',
+  summary: 'Finds likely mistakes in rules that compile: misspelt names, rules that never run, missing tests and pages.',
+  positionals: 'PATH…',
+  details: [
+    `Checks: ${CHECKS.join(', ')}.`,
+    'The comment "# countersign ignore:CHECK" switches a check off for its own line and the next.',
+    'Exit code: 0 no problem was found; 1 a problem was found; 4 the rules cannot be read or compiled.',
+  ].join('\n'),
+  flags: {
+    skip: { value: 'CHECK', multiple: true, help: 'leave out this check' },
+    data: { short: 'd', value: 'FILE', multiple: true, help: 'JSON or YAML whose keys become the document under data' },
+    format: { short: 'f', value: 'text|json', help: 'how to print the result' },
+    ...NAMESPACE_FLAGS,
+    ...VERSION_FLAGS,
+  },
+  run: (args, io) => withProgress(io, 'checking', () => withWorkbench((bench) => lint({ args, io, bench }))),
+};
+
+async function lint(task: PolicyTask): Promise<ExitCode> {
+  const { args, io, bench } = task;
+  const format = formatOf(args, ['text', 'json']);
+  const skipped = skippedChecks(args);
+  const policy = await readAuthored(task, args.list('data'));
+  const { sources, libraries, rules } = policy;
+  await bench.toolchain.check([...sources, ...libraries], { strict: true });
+  const problems = (await remarksOf(policy, bench.toolchain)).filter((remark) => !skipped.includes(remark.check) && !isIgnored(remark, sources));
+  const summary = `${plural(problems.length, 'problem')} in ${plural(sources.length, 'file')}, ${plural(rules.length, 'rule')}`;
+  if (format === 'json') io.out(`${jsonText({ problems, files: sources.length, rules: rules.length }, 2)}\n`);
+  else io.out(`${problems.map(textOf).join('')}${summary}\n`);
+  return problems.length === 0 ? 0 : 1;
+}
+
+function skippedChecks(args: Args): readonly string[] {
+  const unknown = args.list('skip').find((name) => !CHECKS.some((check) => check === name));
+  if (unknown === undefined) return args.list('skip');
+  throw new UsageError(`unknown check ${JSON.stringify(unknown)}`, `checks are ${CHECKS.join(', ')}`);
+}
+
+function isIgnored({ file, line, check }: Remark, sources: readonly RegoSource[]): boolean {
+  const lines = sources.find((source) => source.file === file)?.text.split('\n') ?? [];
+  return lines.slice(Math.max(0, line - 2), line).some((text) => /# countersign ignore:(\S+)/.exec(text)?.[1]?.split(',').includes(check));
+}
+
+const textOf = ({ file, line, column, message, check, hint }: Remark): string =>
+  `${oneLine(`${file}:${line}:${column}: ${message}`)} [${check}]\n    hint: ${oneLine(hint)}\n`;
