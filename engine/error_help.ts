@@ -103,12 +103,12 @@ export const ENGINE_HELP = {
   POLICY_METADATA: {
     cause:
       'A native rule lacks required metadata or is in a reserved package. A file of controls that names an unknown rule has the same code.',
-    cure: 'Add a `# METADATA` block with title, description, severity, controls and remedy. `countersign policy check PATH` names what is missing; docs/policies.md shows the fields.',
+    cure: 'Add a `# METADATA` block with title, description, severity, controls and remedy. `countersign policy check PATH` names what is missing; docs/policy-reference.md shows the fields.',
   },
   POLICY_BUILTIN: {
     cause:
       'A rule calls a builtin that is not available, such as `http.send` or `rand.intn`. Rules cannot use the network or random numbers.',
-    cure: 'Pass the data that the rule needs with `--data FILE`. docs/policies.md names an alternative for each builtin.',
+    cure: 'Pass the data that the rule needs with `--data FILE`. docs/builtins.md names an alternative for each builtin.',
   },
   POLICY_MODULE: {
     cause:
@@ -291,7 +291,7 @@ export const FINDING_HELP = {
   },
   'policy.not-applicable': {
     cause: 'No rule judged the request, because Conftest rules see only objects that are created or changed.',
-    cure: 'Nothing needs to be done. To judge a deletion, write a native rule: docs/policies.md.',
+    cure: 'Nothing needs to be done. To judge a deletion, write a native rule: docs/policy-reference.md.',
   },
   'record.revoked': {
     cause: 'An allow was recorded, but the answer could not be delivered. This record takes the allow back.',

@@ -11,12 +11,14 @@ export interface Page {
   readonly title: string;
   /** What kind of page it is, at the right of the head. */
   readonly kind: string;
+  /** A style sheet of the program that this page needs besides the common one. */
+  readonly style?: string;
   readonly main: Part;
   readonly foot: Part;
 }
 
 /** A whole page that stands alone: its style sheet is inside. */
-export const pageOf = ({ title, kind, main, foot }: Page): string =>
+export const pageOf = ({ title, kind, style = '', main, foot }: Page): string =>
   html`<!doctype html>
 <html lang="en">
 <head>
@@ -25,7 +27,7 @@ export const pageOf = ({ title, kind, main, foot }: Page): string =>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>${title}</title>
-<style>${trusted(STYLE)}</style>
+<style>${trusted(STYLE + style)}</style>
 </head>
 <body>
 <header class="top"><span class="brand">${LOGO}Countersign</span><span>${kind}</span></header>

@@ -28,16 +28,34 @@ export interface AuthoredPolicy {
 }
 
 /** @throws {EngineError} if the policies cannot be read or parsed, or if metadata is missing */
-export async function readAuthored(task: PolicyTask, dataFiles: readonly string[] = []): Promise<AuthoredPolicy> {
+export async function readAuthored(
+  task: PolicyTask,
+  dataFiles: readonly string[] = [],
+): Promise<AuthoredPolicy> {
   const { args, bench } = task;
   const { sources, data } = await readOwn(pathsOf(args), task, { files: dataFiles });
   const modules = await bench.toolchain.parse(sources);
   const namespaces = namespacesOf(args);
   const entries = entriesOf(modules, namespaces);
-  refuseUnmatched(namespaces, entries.map(({ rule }) => rule));
-  const byCode = new Map(entries.filter(({ effect }) => effect !== 'exception').map((entry) => [entry.rule.code, entry]));
-  const rules = [...byCode.values()].map(({ rule, path }) => ({ ...ownRule(rule, path, modules), package: path.slice(0, -1).join('.') }));
-  return { sources, libraries: shippedLibraries(sources, bench), data, modules, entries, rules: rules.map((one) => withPage(one, rules)) };
+  refuseUnmatched(
+    namespaces,
+    entries.map(({ rule }) => rule),
+  );
+  const byCode = new Map(
+    entries.filter(({ effect }) => effect !== 'exception').map((entry) => [entry.rule.code, entry]),
+  );
+  const rules = [...byCode.values()].map(({ rule, path }) => ({
+    ...ownRule(rule, path, modules),
+    package: path.slice(0, -1).join('.'),
+  }));
+  return {
+    sources,
+    libraries: shippedLibraries(sources, bench),
+    data,
+    modules,
+    entries,
+    rules: rules.map((one) => withPage(one, rules)),
+  };
 }
 
 function withPage(own: AuthoredRule, all: readonly AuthoredRule[]): AuthoredRule {
@@ -45,5 +63,8 @@ function withPage(own: AuthoredRule, all: readonly AuthoredRule[]): AuthoredRule
   const file = join(folder, 'README.md');
   const isAlone = all.every((other) => other === own || dirname(other.file) !== folder);
   if (own.rule.style !== 'native' || !isAlone || !existsSync(file)) return own;
-  return { ...own, page: { file, text: new TextDecoder().decode(readSource(file).bytes).replaceAll('\r\n', '\n') } };
+  return {
+    ...own,
+    page: { file, text: new TextDecoder().decode(readSource(file).bytes).replaceAll('\r\n', '\n') },
+  };
 }

@@ -14,7 +14,8 @@ export const policyEditor: Verb = {
   name: 'policy editor',
   summary: 'Prepares a folder for editors that use Regal, the language server for Rego.',
   positionals: '[DIR]',
-  details: 'DIR is the folder that you open in the editor (default: this folder). Existing settings are not changed.\nRun the command again after an update of Countersign, to renew the copies of its libraries.',
+  details:
+    'DIR is the folder that you open in the editor (default: this folder). Existing settings are not changed.\nRun the command again after an update of Countersign, to renew the copies of its libraries.',
   flags: {},
   run: async (args, io) => prepare(args, io),
 };
@@ -23,13 +24,18 @@ export const policyEditor: Verb = {
 const LIBRARIES = '.countersign-lib';
 
 function prepare({ positionals: [folder = '.', more] }: Args, io: Io): ExitCode {
-  if (more !== undefined) throw new UsageError('more than one folder is given', 'countersign policy editor [DIR]');
+  if (more !== undefined)
+    throw new UsageError('more than one folder is given', 'countersign policy editor [DIR]');
   const json = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;
   // Regal refuses a folder that has both forms of its settings.
   const settings = existsSync(join(folder, '.regal.yaml')) ? '.regal.yaml' : '.regal/config.yaml';
   for (const [name, text, purpose] of [
     [settings, regalSettings(), 'the settings of Regal'],
-    ['.vscode/extensions.json', json({ recommendations: ['tsandall.opa'] }), 'recommends the extension for VS Code'],
+    [
+      '.vscode/extensions.json',
+      json({ recommendations: ['tsandall.opa'] }),
+      'recommends the extension for VS Code',
+    ],
   ] as const) {
     const file = join(folder, name);
     const isThere = existsSync(file);
@@ -44,20 +50,38 @@ function prepare({ positionals: [folder = '.', more] }: Args, io: Io): ExitCode 
 function copyLibraries(target: string): void {
   const shipped = join(findInstallation().policies, 'lib');
   replaceFile(join(target, '.gitignore'), '*\n');
-  for (const { file, text } of withoutTests(readRegoSources(shipped))) replaceFile(join(target, relative(shipped, file)), text);
+  for (const { file, text } of withoutTests(readRegoSources(shipped)))
+    replaceFile(join(target, relative(shipped, file)), text);
 }
 
 function regalSettings(): string {
   const refused = [...BUILTINS].filter(([, kind]) => kind === 'refused').map(([name]) => `        - ${name}`);
   return `# Settings of Regal for rules of Countersign.
 rules:
+  style:
+    # Remarks about the style of the copied libraries are hidden.
+    line-length: &own-files
+      ignore:
+        files: [${LIBRARIES}/]
+    comprehension-term-assignment: *own-files
+  bugs:
+    rule-shadows-builtin: *own-files
+  performance:
+    non-loop-expression: *own-files
   idiomatic:
+    equals-pattern-matching: *own-files
     # The folder of a rule is CATEGORY/NAME, without countersign/rules.
     directory-package-mismatch:
       level: ignore
     # Countersign finds deny and warn by their names.
     no-defined-entrypoint:
       level: ignore
+  imports:
+    # Countersign adds its libraries when it compiles a rule. "countersign policy lint" checks these names.
+    unresolved-import:
+      except-imports: [data.countersign.lib.*]
+    unresolved-reference:
+      except-paths: [data.countersign.lib.**]
   custom:
     # Countersign refuses these builtins in rules.
     forbidden-function-call:

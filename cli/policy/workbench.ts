@@ -97,7 +97,10 @@ export async function readPolicies(
 }
 
 /** The shipped libraries that these sources import, unless the sources bring their own. */
-export function shippedLibraries(sources: readonly RegoSource[], { installation }: Workbench): readonly RegoSource[] {
+export function shippedLibraries(
+  sources: readonly RegoSource[],
+  { installation }: Workbench,
+): readonly RegoSource[] {
   const brings = sources.some((source) => /^package countersign\.lib\./m.test(source.text));
   const needs = sources.some((source) => source.text.includes('data.countersign.lib.'));
   return needs && !brings ? readLibraries(installation.policies, sources) : [];

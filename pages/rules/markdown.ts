@@ -7,46 +7,78 @@ import { html, type Part } from '../html.ts';
 export type LinkTarget = (written: string) => string | undefined;
 
 /** HTML inside the Markdown is shown as text, and a picture as its description. */
-export const markdownPart = (markdown: string, target: LinkTarget): Part => partsOf(Lexer.lex(markdown), target);
+export const markdownPart = (markdown: string, target: LinkTarget): Part =>
+  partsOf(Lexer.lex(markdown), target);
 
 /** Only extensions of `marked` make other tokens, and none is installed. */
 const isStandard = (_token: Token): _token is MarkedToken => true;
 
-const partsOf = (tokens: readonly Token[], target: LinkTarget): Part => tokens.filter(isStandard).map((token) => partOf(token, target));
+const partsOf = (tokens: readonly Token[], target: LinkTarget): Part =>
+  tokens.filter(isStandard).map((token) => partOf(token, target));
 
-const ENTITIES: Readonly<Record<string, string>> = { '&amp;': '&', '&lt;': '<', '&gt;': '>', '&quot;': '"', '&nbsp;': '\u00a0' };
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&amp;': '&',
+  '&lt;': '<',
+  '&gt;': '>',
+  '&quot;': '"',
+  '&nbsp;': '\u00a0',
+};
 
 function partOf(token: MarkedToken, target: LinkTarget): Part {
   const inside = 'tokens' in token && token.tokens !== undefined ? partsOf(token.tokens, target) : undefined;
   switch (token.type) {
-    case 'heading': return html`\n<h${token.depth}>${inside}</h${token.depth}>`;
-    case 'paragraph': return html`\n<p>${inside}</p>`;
-    case 'blockquote': return html`<blockquote>${inside}</blockquote>`;
-    case 'code': return html`\n<pre class="command">${token.text}</pre>`;
-    case 'list': return token.ordered ? html`<ol start="${token.start}">${partsOf(token.items, target)}</ol>` : html`<ul>${partsOf(token.items, target)}</ul>`;
-    case 'list_item': return html`<li>${inside}</li>`;
-    case 'table': return tablePart(token, target);
-    case 'strong': return html`<b>${inside}</b>`;
-    case 'em': return html`<em>${inside}</em>`;
-    case 'del': return html`<del>${inside}</del>`;
-    case 'codespan': return html`<code>${token.text}</code>`;
-    case 'link': return linkPart(target(token.href), inside);
-    case 'br': return html`<br>`;
-    case 'hr': return html`<hr>`;
-    case 'text': return inside ?? token.text.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity);
+    case 'heading':
+      return html`\n<h${token.depth}>${inside}</h${token.depth}>`;
+    case 'paragraph':
+      return html`\n<p>${inside}</p>`;
+    case 'blockquote':
+      return html`<blockquote>${inside}</blockquote>`;
+    case 'code':
+      return html`\n<pre class="command">${token.text}</pre>`;
+    case 'list':
+      return token.ordered
+        ? html`<ol start="${token.start}">${partsOf(token.items, target)}</ol>`
+        : html`<ul>${partsOf(token.items, target)}</ul>`;
+    case 'list_item':
+      return html`<li>${inside}</li>`;
+    case 'table':
+      return tablePart(token, target);
+    case 'strong':
+      return html`<b>${inside}</b>`;
+    case 'em':
+      return html`<em>${inside}</em>`;
+    case 'del':
+      return html`<del>${inside}</del>`;
+    case 'codespan':
+      return html`<code>${token.text}</code>`;
+    case 'link':
+      return linkPart(target(token.href), inside);
+    case 'br':
+      return html`<br>`;
+    case 'hr':
+      return html`<hr>`;
+    case 'text':
+      return inside ?? token.text.replace(/&\w+;/g, (entity) => ENTITIES[entity] ?? entity);
     case 'escape':
-    case 'image': return token.text;
-    case 'html': return token.text.replace(/<!--.*?-->/gs, '');
+    case 'image':
+      return token.text;
+    case 'html':
+      return token.text.replace(/<!--.*?-->/gs, '');
     case 'space':
-    case 'def': return undefined;
-    default: return token.raw;
+    case 'def':
+      return undefined;
+    default:
+      return token.raw;
   }
 }
 
-const linkPart = (address: string | undefined, text: Part): Part => (address === undefined ? text : html`<a href="${address}">${text}</a>`);
+const linkPart = (address: string | undefined, text: Part): Part =>
+  address === undefined ? text : html`<a href="${address}">${text}</a>`;
 
 function tablePart({ header, rows }: Tokens.Table, target: LinkTarget): Part {
   const head = header.map(({ tokens }) => html`<th scope="col">${partsOf(tokens, target)}</th>`);
-  const body = rows.map((cells) => html`\n<tr>${cells.map(({ tokens }) => html`<td>${partsOf(tokens, target)}</td>`)}</tr>`);
+  const body = rows.map(
+    (cells) => html`\n<tr>${cells.map(({ tokens }) => html`<td>${partsOf(tokens, target)}</td>`)}</tr>`,
+  );
   return html`<table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>`;
 }

@@ -61,6 +61,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 6,
   },
   {
+    name: 'editors: Regal',
+    command: npm('test:editor'),
+    about: ['cli/policy/editor.ts', 'cli/policy/new', 'examples/tutorial', 'test/editor'],
+    minutes: 1,
+  },
+  {
     name: 'cosign',
     command: npm('test:cosign'),
     about: ['attest/sign', 'attest/trust', 'attest/verify', 'test/cosign', ...BUILDS],

@@ -117,7 +117,7 @@ describe('policy fmt --write', () => {
 });
 
 describe('policy test --watch', () => {
-  it('runs again on a change, survives a broken file, and ends with the last exit code', async () => {
+  it('runs again on a change, survives a broken file, applies the threshold, and ends with the last exit code', async () => {
     const folder = folderOf('watch', { 'a_test.rego': 'package a_test\n\ntest_a if true\n' });
     const runs: string[] = [];
     let stop: () => void = () => undefined;
@@ -129,7 +129,7 @@ describe('policy test --watch', () => {
           waiting = resolve;
         });
     };
-    const ended = countersign(['policy', 'test', folder, '--watch'], {
+    const ended = countersign(['policy', 'test', folder, '--watch', '--threshold', '100'], {
       out: (text) => runs.push(text.split(';')[0] ?? ''),
       err: (text) => {
         if (text.startsWith('watching')) idle++;
@@ -146,7 +146,9 @@ describe('policy test --watch', () => {
     };
     await settled(1);
     await change('package a_test\n\ntest_a if {\n', 2);
-    await change('package a_test\n\ntest_a if false\n', 3);
+    await change('package a_test\n\ntest_a if true\n\nunused if input.a\n', 3);
+    expect(runs.at(-1)).toBe('countersign: 50.0 % of lines are covered, fewer than 100 %');
+    await change('package a_test\n\ntest_a if false\n', 4);
     stop();
     expect((await ended).exit).toBe(1);
     expect(runs[0]).toBe('1 passed, 0 failed');

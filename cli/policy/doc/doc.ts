@@ -20,7 +20,8 @@ export const policyDoc: Verb = {
   name: 'policy doc',
   summary: 'Writes a page for each rule and an index, as Markdown and as a site in HTML.',
   positionals: 'PATH…',
-  details: 'A page joins the METADATA of a rule with the README.md beside it. Pages of an earlier run are replaced, or deleted if their rule is gone.\nOther files are not changed.',
+  details:
+    'A page joins the METADATA of a rule with the README.md beside it. Pages of an earlier run are replaced, or deleted if their rule is gone.\nOther files are not changed.',
   flags: {
     output: { short: 'o', value: 'DIR', help: 'folder for the pages (default policy-site)' },
     ...NAMESPACE_FLAGS,
@@ -37,7 +38,8 @@ async function document(task: PolicyTask): Promise<ExitCode> {
   const { rules, sources, entries } = await readAuthored(task);
   const unread = unreadPackages(withoutTests(sources), entries);
   if (rules.length === 0) throw noRule(unread);
-  for (const name of unread) hostOf(io).note(`rules of package ${JSON.stringify(name)} get no page: name it with --policy-namespace`);
+  for (const name of unread)
+    hostOf(io).note(`rules of package ${JSON.stringify(name)} get no page: name it with --policy-namespace`);
   const folder = args.text('output') ?? 'policy-site';
   const { sitePageOf } = await import('../../../pages/rules/index.ts');
   const files = pagesOf(rules).flatMap((page, _, site): [string, string][] => [
@@ -53,9 +55,13 @@ function writeSite(folder: string, files: ReadonlyMap<string, string>): void {
   const earlier = writing(folder, () => earlierPages(folder), { code: 'POLICY_UNREADABLE' });
   const foreign = [...files.keys()].find((file) => existsSync(file) && !earlier.includes(file));
   if (foreign !== undefined)
-    throw new UsageError(`${JSON.stringify(foreign)} exists and was not written by this command`, 'nothing was changed; choose another folder with --output');
+    throw new UsageError(
+      `${JSON.stringify(foreign)} exists and was not written by this command`,
+      'nothing was changed; choose another folder with --output',
+    );
   for (const [file, text] of files) replaceFile(file, `${text}${MARK}`);
-  for (const file of earlier) if (!files.has(file)) writing(file, () => rmSync(file), { code: 'POLICY_UNREADABLE' });
+  for (const file of earlier)
+    if (!files.has(file)) writing(file, () => rmSync(file), { code: 'POLICY_UNREADABLE' });
 }
 
 const earlierPages = (folder: string): readonly string[] =>

@@ -8,22 +8,41 @@ import { parameterLines } from '../../explain/own.ts';
 import type { AuthoredRule } from '../authored.ts';
 
 /** The index and one page for each rule. */
-export const pagesOf = (rules: readonly AuthoredRule[]): readonly SitePage[] => [indexPage(rules.map(({ rule }) => rule)), ...rules.map((one) => rulePage(one, rules))];
+export const pagesOf = (rules: readonly AuthoredRule[]): readonly SitePage[] => [
+  indexPage(rules.map(({ rule }) => rule)),
+  ...rules.map((one) => rulePage(one, rules)),
+];
 
 /** A package may have any characters, but the name of a page must stay inside its folder. */
-const nameOf = ({ code }: Rule): string => code.replace(/[^\w.-]|^i(?=ndex$)/gu, (character) => `~${character.codePointAt(0)}~`);
+const nameOf = ({ code }: Rule): string =>
+  code.replace(/[^\w.-]|^i(?=ndex$)/gu, (character) => `~${character.codePointAt(0)}~`);
 const linkTo = (rule: Rule): string => `[${markdownCode(rule.code)}](${nameOf(rule)}.md)`;
-const textOf = (blocks: readonly string[]): string => `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
+const textOf = (blocks: readonly string[]): string =>
+  `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 
 function indexPage(rules: readonly Rule[]): SitePage {
-  const categories = [...Map.groupBy(rules, ({ code }) => code.split('.')[0] ?? '')].flatMap(([name, members]) => [
-    `## ${markdownText(name)}`,
-    markdownTable(['rule', 'what it demands', 'severity'], members.map((rule) => [linkTo(rule), markdownText(rule.title), rule.severity])).join('\n'),
-  ]);
+  const categories = [...Map.groupBy(rules, ({ code }) => code.split('.')[0] ?? '')].flatMap(
+    ([name, members]) => [
+      `## ${markdownText(name)}`,
+      markdownTable(
+        ['rule', 'what it demands', 'severity'],
+        members.map((rule) => [linkTo(rule), markdownText(rule.title), rule.severity]),
+      ).join('\n'),
+    ],
+  );
   const controls = [...new Set(rules.flatMap((rule) => rule.controls))]
     .sort(new Intl.Collator('en', { numeric: true }).compare)
-    .map((control) => [markdownCode(control), rules.filter((rule) => rule.controls.includes(control)).map(linkTo).join(', ')]);
-  const byControl = controls.length === 0 ? [] : ['## Rules by control', markdownTable(['control', 'rules'], controls).join('\n')];
+    .map((control) => [
+      markdownCode(control),
+      rules
+        .filter((rule) => rule.controls.includes(control))
+        .map(linkTo)
+        .join(', '),
+    ]);
+  const byControl =
+    controls.length === 0
+      ? []
+      : ['## Rules by control', markdownTable(['control', 'rules'], controls).join('\n')];
   return { name: 'index', title: 'Rules', markdown: textOf(['# Rules', ...categories, ...byControl]) };
 }
 
@@ -48,7 +67,11 @@ function rulePage(own: AuthoredRule, all: readonly AuthoredRule[]): SitePage {
 function parameterSection(rule: Rule): readonly string[] {
   if (rule.parameters === undefined) return [];
   const preset = defaultOf(rule);
-  return ['## Parameters', ...parameterLines(rule.parameters), preset === undefined ? '' : `The default is ${markdownCode(JSON.stringify(preset))}.`];
+  return [
+    '## Parameters',
+    ...parameterLines(rule.parameters),
+    preset === undefined ? '' : `The default is ${markdownCode(JSON.stringify(preset))}.`,
+  ];
 }
 
 /** The README.md without its title and severity. Links to the README.md of another rule lead to that rule's page. */
@@ -57,7 +80,9 @@ function explanationOf({ page }: AuthoredRule, all: readonly AuthoredRule[]): st
   return page.text
     .replace(/^\s*(?:# .*\s*)?(?:\*\*Severity\*\* .*)?/, '')
     .replace(/\]\(([^()\s#]+)(?:#[\w-]*)?\)/g, (link, path: string) => {
-      const other = all.find((one) => one.page !== undefined && resolve(one.page.file) === resolve(dirname(page.file), path));
+      const other = all.find(
+        (one) => one.page !== undefined && resolve(one.page.file) === resolve(dirname(page.file), path),
+      );
       return other === undefined ? link : `](${nameOf(other.rule)}.md)`;
     })
     .trim();

@@ -4,30 +4,38 @@ import { at, isRecord, textAt } from '../../../attest/members.ts';
 import INPUT from '../../../engine/policy/input.schema.json' with { type: 'json' };
 import { nearest } from '../../../engine/schema/suggest.ts';
 import type { RegoSource } from '../../../engine/toolchain/rego.ts';
+import { referencesIn } from './references.ts';
 import type { Remark } from './remark.ts';
 
-/** Comments and strings match first, so that references inside them are passed over. */
-const TOKEN = /#.*|"(?:[^"\\\n]|\\.)*"|`[^`]*`|(?<![\w.])input((?:\.[A-Za-z_]\w*|\["[\w-]+"\])+)/g;
-const METADATA = ['annotations', 'finalizers', 'generateName', 'generation', 'labels', 'name', 'namespace', 'ownerReferences'];
+const METADATA = [
+  'annotations',
+  'finalizers',
+  'generateName',
+  'generation',
+  'labels',
+  'name',
+  'namespace',
+  'ownerReferences',
+];
 
 type Fault = Pick<Remark, 'check' | 'message' | 'hint'>;
 
 /** Checks one file of a native rule. @param parameters the schema of the rule's parameters, if it has one */
-export function inputRemarks({ file, text }: RegoSource, parameters: unknown): readonly Remark[] {
-  return [...text.matchAll(TOKEN)].flatMap(({ 1: reference, index }) => {
-    const path = reference?.match(/[\w-]+/g);
-    const fault = path ? faultOf(path, parameters) : undefined;
-    if (fault === undefined) return [];
-    const before = text.slice(0, index);
-    return [{ ...fault, file, line: before.split('\n').length, column: index - before.lastIndexOf('\n') }];
+export const inputRemarks = (source: RegoSource, parameters: unknown): readonly Remark[] =>
+  referencesIn(source).flatMap(({ root, path, place }) => {
+    const fault = root === 'input' ? faultOf(path, parameters) : undefined;
+    return fault === undefined ? [] : [{ ...fault, ...place() }];
   });
-}
 
 function faultOf(path: readonly string[], parameters: unknown): Fault | undefined {
   const [first, second, third] = path;
   // These two members describe the input itself. Authors who know Conftest mean those of the object.
   if (first === 'kind' || first === 'apiVersion')
-    return { check: 'unknown-input', message: `input.${first} is the same for every object`, hint: `did you mean input.object.${first}?` };
+    return {
+      check: 'unknown-input',
+      message: `input.${first} is the same for every object`,
+      hint: `did you mean input.object.${first}?`,
+    };
   if (first === 'parameters') return parameterFault(second, parameters);
   if ((first === 'object' || first === 'oldObject') && second === 'metadata' && third !== undefined) {
     const meant = nearest(third, METADATA) ?? third;
@@ -61,8 +69,16 @@ function unknownMember(parents: readonly string[], name: string, known: readonly
 
 function parameterFault(name: string | undefined, schema: unknown): Fault | undefined {
   if (schema === undefined)
-    return { check: 'parameters', message: 'the rule reads parameters, but declares none', hint: 'describe them with a JSON Schema under custom.parameters in METADATA' };
+    return {
+      check: 'parameters',
+      message: 'the rule reads parameters, but declares none',
+      hint: 'describe them with a JSON Schema under custom.parameters in METADATA',
+    };
   const declared = at(schema, 'properties');
   if (name === undefined || !isRecord(declared) || Object.hasOwn(declared, name)) return undefined;
-  return { check: 'parameters', message: `the parameter ${JSON.stringify(name)} is not declared`, hint: `custom.parameters declares ${Object.keys(declared).join(', ')}` };
+  return {
+    check: 'parameters',
+    message: `the parameter ${JSON.stringify(name)} is not declared`,
+    hint: `custom.parameters declares ${Object.keys(declared).join(', ')}`,
+  };
 }

@@ -15,7 +15,8 @@ import { CHECKS, type Remark } from './remark.ts';
 
 export const policyLint: Verb = {
   name: 'policy lint',
-  summary: 'Finds likely mistakes in rules that compile: misspelt names, rules that never run, missing tests and pages.',
+  summary:
+    'Finds likely mistakes in rules that compile: misspelt names, rules that never run, missing tests and pages.',
   positionals: 'PATH…',
   details: [
     `Checks: ${CHECKS.join(', ')}.`,
@@ -24,7 +25,12 @@ export const policyLint: Verb = {
   ].join('\n'),
   flags: {
     skip: { value: 'CHECK', multiple: true, help: 'leave out this check' },
-    data: { short: 'd', value: 'FILE', multiple: true, help: 'JSON or YAML whose keys become the document under data' },
+    data: {
+      short: 'd',
+      value: 'FILE',
+      multiple: true,
+      help: 'JSON or YAML whose keys become the document under data',
+    },
     format: { short: 'f', value: 'text|json', help: 'how to print the result' },
     ...NAMESPACE_FLAGS,
     ...VERSION_FLAGS,
@@ -39,7 +45,9 @@ async function lint(task: PolicyTask): Promise<ExitCode> {
   const policy = await readAuthored(task, args.list('data'));
   const { sources, libraries, rules } = policy;
   await bench.toolchain.check([...sources, ...libraries], { strict: true });
-  const problems = (await remarksOf(policy, bench.toolchain)).filter((remark) => !skipped.includes(remark.check) && !isIgnored(remark, sources));
+  const problems = (await remarksOf(policy, bench.toolchain)).filter(
+    (remark) => !skipped.includes(remark.check) && !isIgnored(remark, sources),
+  );
   const summary = `${plural(problems.length, 'problem')} in ${plural(sources.length, 'file')}, ${plural(rules.length, 'rule')}`;
   if (format === 'json') io.out(`${jsonText({ problems, files: sources.length, rules: rules.length }, 2)}\n`);
   else io.out(`${problems.map(textOf).join('')}${summary}\n`);
@@ -54,7 +62,9 @@ function skippedChecks(args: Args): readonly string[] {
 
 function isIgnored({ file, line, check }: Remark, sources: readonly RegoSource[]): boolean {
   const lines = sources.find((source) => source.file === file)?.text.split('\n') ?? [];
-  return lines.slice(Math.max(0, line - 2), line).some((text) => /# countersign ignore:(\S+)/.exec(text)?.[1]?.split(',').includes(check));
+  return lines
+    .slice(Math.max(0, line - 2), line)
+    .some((text) => /# countersign ignore:(\S+)/.exec(text)?.[1]?.split(',').includes(check));
 }
 
 const textOf = ({ file, line, column, message, check, hint }: Remark): string =>

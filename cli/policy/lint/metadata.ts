@@ -9,7 +9,16 @@ import { messageOf } from '../../../project/cause.ts';
 import type { AuthoredRule } from '../authored.ts';
 import { lineOf, type Remark } from './remark.ts';
 
-const KEYS = ['severity', 'controls', 'remedy', 'effective_on', 'parameters', 'acts_at', 'evidence_from', 'file_types'];
+const KEYS = [
+  'severity',
+  'controls',
+  'remedy',
+  'effective_on',
+  'parameters',
+  'acts_at',
+  'evidence_from',
+  'file_types',
+];
 
 /** Finds misspelt keys below `custom`. Authors may have other keys of their own. */
 export const keyRemarks = ({ file, annotations }: RegoModuleInfo): readonly Remark[] =>
@@ -17,19 +26,33 @@ export const keyRemarks = ({ file, annotations }: RegoModuleInfo): readonly Rema
     Object.keys(isRecord(custom) ? custom : {}).flatMap((key): Remark[] => {
       const meant = nearest(key, KEYS) ?? key;
       if (meant === key) return [];
-      return [{ check: 'metadata', ...lineOf(file, line), message: `metadata ${JSON.stringify(`custom.${key}`)} has no effect`, hint: `did you mean ${meant}?` }];
+      return [
+        {
+          check: 'metadata',
+          ...lineOf(file, line),
+          message: `metadata ${JSON.stringify(`custom.${key}`)} has no effect`,
+          hint: `did you mean ${meant}?`,
+        },
+      ];
     }),
   );
 
 /** The schema of parameters must be valid, and must accept its own default. */
 export function schemaRemarks({ rule, file }: AuthoredRule): readonly Remark[] {
   if (rule.parameters === undefined) return [];
-  const remark = (message: string): Remark => ({ check: 'parameters', ...lineOf(file), message, hint: 'correct custom.parameters, a JSON Schema of draft 2020-12' });
+  const remark = (message: string): Remark => ({
+    check: 'parameters',
+    ...lineOf(file),
+    message,
+    hint: 'correct custom.parameters, a JSON Schema of draft 2020-12',
+  });
   if (!isRecord(rule.parameters)) return [remark('the schema of the parameters must be an object')];
   try {
     const faultsOf = compileSchema(rule.parameters);
     const faults = defaultOf(rule) === undefined ? [] : faultsOf(defaultOf(rule));
-    return faults.map(({ pointer, message }) => remark(`the default of the parameters: ${pointer || '/'}: ${message}`));
+    return faults.map(({ pointer, message }) =>
+      remark(`the default of the parameters: ${pointer || '/'}: ${message}`),
+    );
   } catch (cause) {
     return [remark(messageOf(cause))];
   }

@@ -7,7 +7,8 @@ const SECTIONS = { Avoid: /^## Avoid\b/m, Prefer: /^## Prefer\b/m, Why: /^## (?:
 /** A native rule needs a page with all sections. If the page repeats the title or the severity, they must equal the metadata. */
 export function pageRemarks({ rule, file, page }: AuthoredRule): readonly Remark[] {
   const hint = 'give the rule a folder of its own, and a README.md with the sections Avoid, Prefer and Why';
-  if (page === undefined) return [{ check: 'page', ...lineOf(file), message: `rule ${rule.code} has no page`, hint }];
+  if (page === undefined)
+    return [{ check: 'page', ...lineOf(file), message: `rule ${rule.code} has no page`, hint }];
   const missing = Object.entries(SECTIONS)
     .filter(([, heading]) => !heading.test(page.text))
     .map(([name]) => ({ message: `the section "${name}" is missing`, hint: `add the heading "## ${name}"` }));
@@ -16,6 +17,9 @@ export function pageRemarks({ rule, file, page }: AuthoredRule): readonly Remark
     ['severity', /^\*\*Severity\*\* (\w+)/m.exec(page.text)?.[1], rule.severity],
   ]
     .filter(([, stated, actual]) => stated !== undefined && stated !== actual)
-    .map(([name, stated, actual]) => ({ message: `the ${name} ${JSON.stringify(stated)} differs from the metadata`, hint: `write ${JSON.stringify(actual)}` }));
+    .map(([name, stated, actual]) => ({
+      message: `the ${name} ${JSON.stringify(stated)} differs from the metadata`,
+      hint: `write ${JSON.stringify(actual)}`,
+    }));
   return [...missing, ...outdated].map((fault) => ({ check: 'page', ...lineOf(page.file), ...fault }));
 }

@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The checks of `policy lint`. docs/policy-commands.md describes each one. */
-export const CHECKS = ['unknown-input', 'undefined-data', 'unread-rule', 'parameters', 'metadata', 'untested', 'page', 'print', 'format'] as const;
+export const CHECKS = [
+  'unknown-input',
+  'undefined-data',
+  'unread-rule',
+  'parameters',
+  'metadata',
+  'untested',
+  'page',
+  'print',
+  'format',
+] as const;
 
 /** One likely mistake in a policy. Line and column are 1-based. */
 export interface Remark {
@@ -13,4 +23,8 @@ export interface Remark {
 }
 
 /** The start of a line. */
-export const lineOf = (file: string, line = 1): Pick<Remark, 'file' | 'line' | 'column'> => ({ file, line, column: 1 });
+export const lineOf = (file: string, line = 1): Pick<Remark, 'file' | 'line' | 'column'> => ({
+  file,
+  line,
+  column: 1,
+});

@@ -15,10 +15,14 @@ export const policyNew: Verb = {
   name: 'policy new',
   summary: 'Creates a working rule with its tests and its page, for you to change.',
   positionals: 'CATEGORY/NAME',
-  details: 'The rule gets the folder DIR/CATEGORY/NAME, and the code CATEGORY.NAME in reports. Existing files are not changed.',
+  details:
+    'The rule gets the folder DIR/CATEGORY/NAME, and the code CATEGORY.NAME in reports. Existing files are not changed.',
   flags: {
     output: { short: 'o', value: 'DIR', help: 'folder of your rules (default policies)' },
-    template: { value: 'object|container', help: 'whether the rule judges a whole object (default) or each container' },
+    template: {
+      value: 'object|container',
+      help: 'whether the rule judges a whole object (default) or each container',
+    },
   },
   run: async (args, io) => create(args, io),
 };
@@ -28,10 +32,14 @@ function create(args: Args, io: Io): ExitCode {
   const { rule, tests, page } = templateOf(args);
   const root = args.text('output') ?? 'policies';
   const folder = join(root, category, name);
-  if (existsSync(folder)) throw new UsageError(`${JSON.stringify(folder)} exists`, 'nothing was changed; choose another name');
+  if (existsSync(folder))
+    throw new UsageError(`${JSON.stringify(folder)} exists`, 'nothing was changed; choose another name');
   const code = `${category}.${name}`;
   if (readRulePage(findInstallation().policies, code) !== undefined)
-    throw new UsageError(`a shipped rule has the code ${JSON.stringify(code)}`, `choose another category, such as custom/${name}`);
+    throw new UsageError(
+      `a shipped rule has the code ${JSON.stringify(code)}`,
+      `choose another category, such as custom/${name}`,
+    );
   const stem = name.replaceAll('-', '_');
   const packageName = `countersign.rules.${code.replaceAll('-', '_')}`;
   for (const [file, text, purpose] of [
@@ -52,14 +60,22 @@ const KEYWORD = /^(?:as|contains|default|else|every|false|if|import|in|not|null|
 
 function nameOf({ positionals }: Args): readonly [category: string, name: string] {
   const [given] = positionals;
-  if (given === undefined || positionals.length > 1) throw new UsageError('exactly one CATEGORY/NAME is required', EXAMPLE);
+  if (given === undefined || positionals.length > 1)
+    throw new UsageError('exactly one CATEGORY/NAME is required', EXAMPLE);
   const [category = '', name = '', ...more] = given.split(/[/.]/);
   if (more.length > 0 || !WORDS.test(category) || !WORDS.test(name))
-    throw new UsageError(`${JSON.stringify(given)} must be CATEGORY/NAME in lower-case letters, digits and hyphens, each beginning with a letter`, EXAMPLE);
+    throw new UsageError(
+      `${JSON.stringify(given)} must be CATEGORY/NAME in lower-case letters, digits and hyphens, each beginning with a letter`,
+      EXAMPLE,
+    );
   if (name.endsWith('-test'))
-    throw new UsageError(`${JSON.stringify(name)} would count as a test, and the rule would never run`, 'choose a name with another ending than -test');
+    throw new UsageError(
+      `${JSON.stringify(name)} would count as a test, and the rule would never run`,
+      'choose a name with another ending than -test',
+    );
   const keyword = [category, name].find((word) => KEYWORD.test(word));
-  if (keyword !== undefined) throw new UsageError(`${JSON.stringify(keyword)} is a keyword of Rego`, 'choose another word');
+  if (keyword !== undefined)
+    throw new UsageError(`${JSON.stringify(keyword)} is a keyword of Rego`, 'choose another word');
   return [category, name];
 }
 
@@ -67,5 +83,8 @@ function templateOf(args: Args): Template {
   const name = args.text('template') ?? 'object';
   const template = TEMPLATES.get(name);
   if (template !== undefined) return template;
-  throw new UsageError(`unknown template ${JSON.stringify(name)}`, `templates are ${[...TEMPLATES.keys()].join(', ')}`);
+  throw new UsageError(
+    `unknown template ${JSON.stringify(name)}`,
+    `templates are ${[...TEMPLATES.keys()].join(', ')}`,
+  );
 }

@@ -10,7 +10,7 @@ export interface Template {
 }
 
 const OBJECT: Template = {
- rule: (name) => `# METADATA
+  rule: (name) => `# METADATA
 # scope: package
 # title: Workloads carry a required label
 # description: Each workload has the label that the company requires.
@@ -34,7 +34,7 @@ deny contains {"msg": msg, "path": "/metadata"} if {
 	msg := sprintf("the label %q is missing", [_label])
 }
 `,
- tests: (name) => `package ${name}_test
+  tests: (name) => `package ${name}_test
 
 import data.${name} as rule
 
@@ -52,7 +52,7 @@ test_other_kinds_are_allowed if {
 	rule.deny == set() with input.object as {"kind": "Service"}
 }
 `,
- page: `## Avoid
+  page: `## Avoid
 
 \`\`\`yaml
 kind: Deployment
@@ -77,7 +77,7 @@ The label says whom to ask about a workload.
 };
 
 const CONTAINER: Template = {
- rule: (name) => `# METADATA
+  rule: (name) => `# METADATA
 # scope: package
 # title: Containers have no terminal
 # description: No container asks for an interactive terminal.
@@ -99,7 +99,7 @@ deny contains {"msg": msg, "path": item.path} if {
 	msg := sprintf("container %q has a terminal", [item.name])
 }
 `,
- tests: (name) => `package ${name}_test
+  tests: (name) => `package ${name}_test
 
 import data.${name} as rule
 
@@ -117,7 +117,7 @@ test_malformed_containers_are_denied if {
 	rule.deny != set() with input.object as _pod("web")
 }
 `,
- page: `## Avoid
+  page: `## Avoid
 
 \`\`\`yaml
 containers:
@@ -138,4 +138,7 @@ A terminal invites changes by hand, which no review has seen.
 `,
 };
 
-export const TEMPLATES: ReadonlyMap<string, Template> = new Map([['object', OBJECT], ['container', CONTAINER]]);
+export const TEMPLATES: ReadonlyMap<string, Template> = new Map([
+  ['object', OBJECT],
+  ['container', CONTAINER],
+]);

@@ -1,0 +1,11 @@
+# METADATA
+# scope: package
+# title: Few replicas
+# description: A rule with mistakes.
+# custom:
+#   severity: low
+#   controls: []
+#   remedy: lower the number
+package countersign.rules.custom.b
+
+deny contains   "no" if input.parameters.strict == data.limits.strict

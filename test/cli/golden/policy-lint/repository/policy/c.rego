@@ -1,0 +1,3 @@
+package other
+
+deny contains "no" if input.kind == "Pod"
