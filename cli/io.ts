@@ -25,6 +25,8 @@ export interface Io extends Host {
   readonly columns?: () => number | undefined;
   /** The memory limit of the process in bytes; absent if it is not known. */
   readonly memory?: number;
+  /** Whether this Node.js can hand a connection to another thread. Absent means no. */
+  readonly movesSockets?: boolean;
   /** Waits between two requests to another service. Absent means that it really waits. */
   readonly wait?: (ms: number) => Promise<void>;
   /** Calls back once when the process is asked to stop (SIGTERM, SIGINT, SIGHUP). */
@@ -50,11 +52,21 @@ export const hostOf = (io: Io): Host & Teller => ({
     io.err(`warning: ${oneLine(text)}\n${hint === undefined ? '' : `hint: ${oneLine(hint)}\n`}`),
 });
 
-/** Writes the log of a server to stderr, one event on each line. */
-export const logOf =
-  (io: Pick<Io, 'err'>) =>
-  (event: object): void =>
-    io.err(logLine(event));
+/** Writes the log of a server to stderr, one event on each line. Admissions that are answered together share one write. */
+export function logOf(io: Pick<Io, 'err'>): (event: object) => void {
+  let lines = '';
+  const write = (): void => {
+    const text = lines;
+    lines = '';
+    if (text !== '') io.err(text);
+  };
+  return (event) => {
+    const isFirst = lines === '';
+    lines += logLine(event);
+    if (!('event' in event && event.event === 'admission')) write();
+    else if (isFirst) queueMicrotask(write);
+  };
+}
 
 /** Standard input can be read only once. Each reader of the result gets all of it. */
 export function sharingInput(io: Io): Io {

@@ -32,6 +32,8 @@ function outOrThrow(text: string): void {
   }
 }
 
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+
 const io: Io = {
   out: (text) => {
     try {
@@ -63,6 +65,7 @@ const io: Io = {
   columns: () => process.stdout.columns,
   userId: process.getuid?.(),
   memory: process.constrainedMemory(),
+  movesSockets: process.platform !== 'win32' && (major > 26 || (major === 26 && minor >= 10)),
   homeDirectory: homedir(),
   now: () => new Date(),
   onStop: (callback) => {

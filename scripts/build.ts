@@ -63,6 +63,7 @@ const THREADS = {
   kept_worker: 'attest/tokens/kept_worker.ts',
   render_worker: 'engine/render/render_worker.ts',
   judging_worker: 'webhook/admission/judging_worker.ts',
+  reader_worker: 'webhook/connections/reader_worker.ts',
   checking_worker: 'webhook/checking/checking_worker.ts',
   proving_worker: 'webhook/claims/proving_worker.ts',
 };

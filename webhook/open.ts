@@ -16,6 +16,7 @@ import { openChecks } from './checking/service.ts';
 import { openClaims } from './claims/claims.ts';
 import { openPrepared } from './claims/prepared.ts';
 import { openProving } from './claims/proving.ts';
+import { openReaders } from './connections/readers.ts';
 import { type JudgeSettings, judgeLoader } from './policies/judge.ts';
 import { keepFresh } from './policies/roots.ts';
 import { type Loading, type LoadingReports, openPolicies, type ServingPolicies } from './policies/serving.ts';
@@ -37,6 +38,8 @@ export interface WebhookSettings extends Pick<ServerOptions, 'host' | 'port' | '
   /** Names in the certificate, besides the address that the server listens on. */
   readonly names: readonly string[];
   readonly threads: number;
+  /** The number of threads that share the port. They use the system's clock. With 0 or none, this thread serves all connections. */
+  readonly readers?: number;
   /** How often policies are loaded again, in milliseconds. Undefined: they are loaded only once. */
   readonly refreshMs: number | undefined;
   readonly publishing: Publishing | undefined;
@@ -84,6 +87,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const engine = { version: installation.version, opa: installation.opa };
   const threads = openThreads({ count, toolchain: installation.toolchain, engine });
   const direct = openDirectJudge(engine);
+  const readers = settings.readers ? openReaders(settings.readers, engine) : undefined;
   const proving = openProving(now);
   const checks = openChecks(ledger, openChecking({ toolchain: installation.toolchain, engine }));
   const claims = openClaims(
@@ -98,6 +102,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const use: Loading['use'] = async (parts, asked, sets) => {
     await keepPolicies(parts, { keeper, time: now().toISOString() });
     await threads.use(parts);
+    readers?.use(parts);
     direct.use(parts);
     claims.use(asked);
     checks.use(sets);
@@ -114,9 +119,9 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   if (certificate.clockBehind) system.note('the certificate is not valid yet: check the clock');
   settings.starting?.();
   const judge: ServerOptions['judge'] = async (body, facts, isWanted) =>
-    direct.judge(body, facts) ?? threads.judge(body, facts, isWanted);
+    (await direct.judge(body, facts)) ?? threads.judge(body, facts, isWanted);
   const warm: ServerOptions['judge'] = async (body, facts, isWanted) => {
-    direct.judge(body, facts);
+    await direct.judge(body, facts);
     return threads.judge(body, facts, isWanted);
   };
   const isOpen = (): boolean => threads.notReady().length === 0;
@@ -137,6 +142,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     ...(policies.refresh === undefined ? {} : { refresh: policies.refresh }),
     record: (statement, kept) => recordKept(statement, kept, { recording, keeper }),
     checks: checks.service({ place: ledger, recording, keeper }),
+    readers,
     isWarm: warming.isWarm,
     growth: recording.growth,
     ...(limits === undefined ? {} : { limits }),

@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-import { createServer, type Server } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Growth } from '../attest/index.ts';
 import { openEndpoint } from './admission/endpoint.ts';
+import { isAdmission } from './admission/exchange.ts';
 import type { Admission } from './admission/handler.ts';
 import { type CheckService, openCheckEndpoint } from './checking/index.ts';
+import { httpsServer, listen, replaceCertificate, type TlsIdentity } from './connections/https.ts';
+import type { Readers } from './connections/readers.ts';
 import { watch } from './connections/traffic.ts';
-import { WebhookError } from './error.ts';
 import { checkBounds, DEFAULT_LIMITS, type Limits } from './limits.ts';
 import { failureEvent, type Log, policiesEvent } from './log.ts';
 import { type Metrics, openMetrics } from './metrics.ts';
 import { answerBroken } from './reply.ts';
 import { createRoutes } from './routes.ts';
 
-/** The server's key and certificate in PEM. */
-export interface TlsIdentity {
-  readonly key: string;
-  readonly cert: string;
-}
+export type { TlsIdentity };
 
 /** The settings of a webhook server. The caller also provides the judge, the clock and the ids. */
 export interface ServerOptions extends Admission {
@@ -40,6 +36,8 @@ export interface ServerOptions extends Admission {
   readonly isWarm?: () => boolean;
   /** Checks sets of objects for CI jobs. Absent if the server does not offer this. */
   readonly checks?: CheckService;
+  /** Threads that share the port. Absent if this thread serves all connections. */
+  readonly readers?: Readers | undefined;
   readonly log: Log;
   /** The reasons why nothing can be judged now, such as an unavailable ledger; empty if the server is ready. */
   readonly notReady?: () => readonly string[];
@@ -67,9 +65,7 @@ export interface WebhookServer {
   stop(): Promise<void>;
 }
 
-const ADMIT_PATH = /^\/v1\/admit(?:\?|$)/;
 const CHECK_PATH = /^\/v1\/check(?:\?|$)/;
-const MIN_VERSION = 'TLSv1.2';
 
 /**
  * Starts the webhook on https and resolves when it accepts connections.
@@ -86,7 +82,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   };
   const notReady = (): readonly string[] => [
     ...(state.draining ? ['draining'] : []),
-    ...(o.isWarm?.() === false ? ['warming up'] : []),
+    ...(o.isWarm?.() === false || o.readers?.isWarm() === false ? ['warming up'] : []),
     ...(o.notReady?.() ?? []),
   ];
   const endpoint = openEndpoint({
@@ -114,17 +110,19 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   answerBroken(server, o.log);
   const traffic = watch(server);
   server.on('request', (request, response) => {
-    if (ADMIT_PATH.test(request.url ?? '')) endpoint.handle(request, response);
+    if (isAdmission(request)) endpoint.handle(request, response);
     else if (CHECK_PATH.test(request.url ?? '')) checks.handle(request, response);
     else routes(request, response);
   });
   const port = await listen(server, o.host, o.port);
+  o.readers?.share({ server, endpoint, tls: o.tls, limits, log: o.log });
   // For example, no file descriptor is left for a connection. That caller is refused, and the server continues.
   server.on('error', (error) => o.log(failureEvent(error, {})));
   const url = `https://${o.host.includes(':') ? `[${o.host}]` : o.host}:${port}`;
   o.log({ level: 'info', event: 'listening', url });
   const useCertificate = ({ key, cert }: TlsIdentity): void => {
-    server.setSecureContext({ key, cert, minVersion: MIN_VERSION });
+    replaceCertificate(server, { key, cert });
+    o.readers?.useCertificate({ key, cert });
     o.log({ level: 'info', event: 'certificate' });
   };
   const renewal = setInterval(() => void renew(), limits.renewIntervalMs).unref();
@@ -181,10 +179,13 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     clearInterval(renewal);
     clearInterval(refreshing);
     o.log({ level: 'info', event: 'stopping' });
-    await traffic.dwindled(limits.drainDelayMs, limits.drainIdleMs);
+    await Promise.all([
+      traffic.dwindled(limits.drainDelayMs, limits.drainIdleMs),
+      o.readers?.stop('dwindle'),
+    ]);
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     server.closeIdleConnections();
-    await traffic.quiet(limits.drainTimeoutMs);
+    await Promise.all([traffic.quiet(limits.drainTimeoutMs), o.readers?.stop('finish')]);
     traffic.destroy();
     await closed;
     await Promise.all([endpoint.settled(), checks.settled()]);
@@ -220,47 +221,4 @@ function counted(admission: Admission, metrics: Metrics): Admission {
     }
   };
   return { judge, record, now, newId, ...(claims === undefined ? {} : { claims }) };
-}
-
-function httpsServer(tls: TlsIdentity, limits: Limits): Server {
-  let server: Server;
-  try {
-    server = createServer({
-      key: tls.key,
-      cert: tls.cert,
-      minVersion: MIN_VERSION,
-      handshakeTimeout: limits.handshakeTimeoutMs,
-      maxHeaderSize: limits.maxHeaderBytes,
-      headersTimeout: limits.headersTimeoutMs,
-      requestTimeout: limits.requestTimeoutMs,
-      connectionsCheckingInterval: limits.checkIntervalMs,
-      keepAliveTimeout: limits.keepAliveTimeoutMs,
-      noDelay: true,
-    });
-  } catch (cause) {
-    throw new WebhookError('CERTIFICATE_UNUSABLE', 'the key and certificate of the server cannot be used', {
-      cause,
-      hint: 'remove server.pem from the state folder: the next start creates a new one',
-    });
-  }
-  server.maxConnections = limits.maxConnections;
-  server.setTimeout(limits.idleTimeoutMs);
-  return server;
-}
-
-function listen(server: Server, host: string, port: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const onError = (cause: NodeJS.ErrnoException): void => {
-      const message = `cannot listen on ${JSON.stringify(`${host}:${port}`)}: ${cause.code ?? cause.message}`;
-      reject(
-        new WebhookError('LISTEN_FAILED', message, { hint: 'choose a free HOST:PORT with --listen', cause }),
-      );
-    };
-    server.once('error', onError);
-    server.listen({ host, port }, () => {
-      server.off('error', onError);
-      const address: AddressInfo | string | null = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : port);
-    });
-  });
 }

@@ -11,6 +11,8 @@ interface Warmed extends Pick<WarmFrame, 'judge' | 'threads' | 'isOpen' | 'now'>
 /** The state of warming up, which runs while the server already answers. */
 export interface Warming {
   readonly isWarm: () => boolean;
+  /** Resolves when `isWarm` becomes true. */
+  readonly done: Promise<void>;
   readonly stop: () => void;
 }
 
@@ -20,7 +22,7 @@ const MOST = 8;
 /** Starts warming up the judging threads. */
 export function startWarming({ project, now, ...warmed }: Warmed): Warming {
   const state = { isWarm: false, isStopped: false };
-  void warmUp({
+  const done = warmUp({
     ...warmed,
     now,
     namespaces: namespacesOf(project),
@@ -31,6 +33,7 @@ export function startWarming({ project, now, ...warmed }: Warmed): Warming {
   });
   return {
     isWarm: () => state.isWarm,
+    done,
     stop: () => {
       state.isStopped = true;
     },

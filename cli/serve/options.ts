@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { readSource } from '../../project/files/read.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
 
 export const DEFAULT_LISTEN = '127.0.0.1:8443';
 export const DEFAULT_THREADS = 4;
@@ -70,6 +71,36 @@ export function threadsOf(args: Args): number {
       `use a number from 1 to ${MAX_THREADS}`,
     );
   return count;
+}
+
+/** The main thread signs and records for all readers, so more of them would only wait for it. */
+const DEFAULT_READERS = 4;
+const BYTES_A_READER = 512 * 1024 * 1024;
+
+/** The number of threads that share the port. By default there is one for every two processors, as far as the memory limit allows. */
+export function readersOf(
+  args: Pick<Args, 'text'>,
+  { memory, movesSockets }: Pick<Io, 'memory' | 'movesSockets'>,
+  processors = availableParallelism(),
+): number {
+  const text = args.text('readers');
+  if (text === undefined) {
+    const count = Math.floor(
+      Math.min(processors / 2, (memory || Infinity) / BYTES_A_READER, DEFAULT_READERS),
+    );
+    return movesSockets === true && count > 1 ? count : 0;
+  }
+  if (!/^\d{1,2}$/.test(text) || Number(text) > MAX_THREADS)
+    throw new UsageError(
+      `--readers ${JSON.stringify(text)} must be a number of threads`,
+      `use a number from 0 to ${MAX_THREADS}`,
+    );
+  if (Number(text) > 0 && movesSockets !== true)
+    throw new UsageError(
+      '--readers requires Node.js 26.10 or later on Linux or macOS',
+      'leave the flag out: one thread then serves all connections',
+    );
+  return Number(text);
 }
 
 /** How often policies are loaded again, in milliseconds; undefined if they are loaded only once. */

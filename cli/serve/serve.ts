@@ -23,7 +23,15 @@ import { hostOf, type Io, logOf } from '../io.ts';
 import { ledgerPlace } from '../ledger/place.ts';
 import { withProgress } from '../output/progress.ts';
 import { openKey } from '../sign/key.ts';
-import { DEFAULT_LISTEN, DEFAULT_THREADS, listenOf, optionsOf, refreshOf, threadsOf } from './options.ts';
+import {
+  DEFAULT_LISTEN,
+  DEFAULT_THREADS,
+  listenOf,
+  optionsOf,
+  readersOf,
+  refreshOf,
+  threadsOf,
+} from './options.ts';
 import { PUBLISH_FLAGS, publishingOf } from './publishing.ts';
 
 const DEFAULT_NAMESPACE = 'countersign';
@@ -80,7 +88,11 @@ export const serve: Verb = {
     },
     threads: {
       value: 'N',
-      help: `threads that evaluate requests (default: one fewer than processors, at least 1 and at most ${DEFAULT_THREADS}); each loads the policies`,
+      help: `threads that evaluate large and slow requests (default: one fewer than processors, at least 1 and at most ${DEFAULT_THREADS}); each loads the policies`,
+    },
+    readers: {
+      value: 'N',
+      help: 'threads that share the port and judge ordinary requests (default: 0 below 4 processors, else up to 4); each loads the policies',
     },
     'drain-delay': {
       value: 'SECONDS',
@@ -192,6 +204,7 @@ async function startAndWait(args: Args, { ledger, publishing, found }: Place, io
       args.has('key') ? openKey(keyRequest(args), io) : keyOf(stateKey(ledger.state, system)),
     names: namesOf(args),
     threads: threadsOf(args),
+    readers: readersOf(args, io),
     refreshMs: refreshOf(args),
     publishing,
     system,

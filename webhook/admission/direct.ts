@@ -12,18 +12,20 @@ import {
   openPolicy,
   type PackedPolicy,
 } from '../../engine/review/packed.ts';
-import { type Judged, type JudgingFacts, judgeBody } from './judging.ts';
+import { openTurns } from '../turn.ts';
+import { type Judged, type JudgingFacts, judgedOf, judgeReview } from './judging.ts';
+import { parseReview } from './review.ts';
 import { openSlowKinds, type SlowKinds } from './slow.ts';
 
 /** Judges what takes little time. Everything else is left to the judging threads, so connections and health checks never wait for it. */
 export interface DirectJudge {
   /**
-   * Judges one body, or returns undefined if a thread must judge it. Throws the errors of `judgeBody`.
+   * Judges one body, or resolves with undefined if a thread must judge it. Rejects with the errors of `judgeBody`.
    *
    * A thread must judge large bodies, bodies with verified claims, objects of a kind that was slow before, and every admission whose
    * evaluation does not end well within a small budget.
    */
-  judge(body: Buffer, facts: JudgingFacts): Judged | undefined;
+  judge(body: Buffer, facts: JudgingFacts): Promise<Judged | undefined>;
   /** Replaces the policies. They must have been opened by a thread before, which refuses faulty ones. */
   use(parts: JudgeParts): void;
 }
@@ -42,14 +44,25 @@ class LeftToThreads extends Error {}
 /** Made once, because collecting the stack would take as long as reading an admission. */
 const LEFT = new LeftToThreads('a thread must judge this');
 
+/** Waiting for this lets the other admissions of the turn finish the same stage. */
+const OTHERS = Promise.resolve();
+
 export function openDirectJudge(engine: EngineIdentity): DirectJudge {
   let judge: Judge | undefined;
   let opened: JudgeParts | undefined;
+  const endOfTurn = openTurns();
   return {
-    judge: (body, facts) => {
-      if (judge === undefined || body.length > MOST_BYTES || facts.claims !== undefined) return undefined;
+    judge: async (body, facts) => {
+      if (body.length > MOST_BYTES || facts.claims !== undefined) return undefined;
+      // The admissions of one turn pass each stage together, while the code of that stage is in the processor's caches.
+      await endOfTurn();
+      const review = parseReview(body);
+      await OTHERS;
+      if (judge === undefined) return undefined;
       try {
-        return judgeBody(body, { judge, engine }, facts);
+        const judgement = judgeReview(review, judge, facts);
+        await OTHERS;
+        return judgedOf(review, judgement, engine);
       } catch (error) {
         if (error instanceof LeftToThreads) return undefined;
         throw error;

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { checkHeaders, type Held, readBody } from '../body.ts';
+import type { Held } from '../body.ts';
 import { WebhookError } from '../error.ts';
 import type { Limits } from '../limits.ts';
 import { failureEvent, type Log, type LogEvent } from '../log.ts';
 import { kindClass, type Metrics } from '../metrics.ts';
-import { isRequestError, refuse, sendJson } from '../reply.ts';
+import { isRequestError } from '../reply.ts';
+import { onceATurn } from '../turn.ts';
+import { exchange, type Received } from './exchange.ts';
 import { type Admission, answerBody, failed, type Outcome, tooLate } from './handler.ts';
+import type { Judged } from './judging.ts';
 import { parseReview } from './review.ts';
 
 /** The parts of the server that the endpoint uses. */
@@ -20,9 +23,13 @@ export interface EndpointFrame {
   readonly isDraining: () => boolean;
 }
 
-/** Handles `POST /v1/admit` on Node's own HTTP server, because a web framework would take longer than a whole admission. */
+/** Handles `POST /v1/admit`: readiness, overload, deadlines, metrics and the log. */
 export interface Endpoint {
   handle(request: IncomingMessage, response: ServerResponse): void;
+  /** Answers an admission that a reader has read and may have judged. Rejects with {WebhookError} REQUEST_* */
+  answerRead(received: Received, ahead: Judged | undefined): Promise<string>;
+  /** Logs and counts a request that gets an HTTP error status. */
+  refused(error: unknown): void;
   /** Resolves when all judgements have finished, including those whose caller was already told that time ran out. */
   settled(): Promise<void>;
 }
@@ -34,16 +41,11 @@ export function openEndpoint(frame: EndpointFrame): Endpoint {
   const notReady = onceATurn(frame.notReady);
   let inFlight = 0;
 
-  async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const arrivedMs = performance.now();
-    checkHeaders(request, limits);
-    const body = await readBody(request, limits, held);
-    if (body === undefined) return;
-    const release = countIn(body);
-    const leftMs = deadlineMs(request.url ?? '', limits) - (performance.now() - arrivedMs);
-    const outcome = await outcomeOf(body, leftMs, release);
-    sendJson(response, 200, outcome.answer, frame.isDraining());
+  async function answer({ body, url, arrivedMs }: Received, ahead?: Judged): Promise<string> {
+    const leftMs = deadlineMs(url, limits) - (performance.now() - arrivedMs);
+    const outcome = await outcomeOf(body, leftMs, ahead);
     report(outcome, performance.now() - arrivedMs);
+    return outcome.answer;
   }
 
   /** Counts a body as held and its admission as in flight, until it is released. */
@@ -60,7 +62,8 @@ export function openEndpoint(frame: EndpointFrame): Endpoint {
    * Judges a body and resolves by its deadline at the latest. The body counts as in flight until its judgement has ended, even if the
    * caller has already been told that time ran out, because a thread may still be working on it. Rejects with {WebhookError} REQUEST_*
    */
-  async function outcomeOf(body: Buffer, leftMs: number, release: () => void): Promise<Outcome> {
+  async function outcomeOf(body: Buffer, leftMs: number, ahead?: Judged): Promise<Outcome> {
+    const release = countIn(body);
     const refusal = refusalOf();
     if (refusal !== undefined) {
       release();
@@ -76,7 +79,7 @@ export function openEndpoint(frame: EndpointFrame): Endpoint {
         },
         Math.max(leftMs, 0),
       );
-      const outcome = answerBody(body, frame.admission, () => late || performance.now() >= endMs)
+      const outcome = answerBody(body, frame.admission, () => late || performance.now() >= endMs, ahead)
         .then((value) => {
           if (late) log(lateEvent(value));
           resolve(value);
@@ -117,45 +120,27 @@ export function openEndpoint(frame: EndpointFrame): Endpoint {
     log(admissionEvent(outcome, durationMs));
   }
 
-  /** Answers with an HTTP error status, because the body could not be read as an AdmissionReview. */
-  function onError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
+  function refused(error: unknown): void {
     if (isRequestError(error)) {
       metrics.failure(error.code);
       log({ level: 'warn', event: 'refused', code: error.code, message: error.message });
-      refuse(request, response, error);
     } else {
       metrics.failure('INTERNAL');
       log(failureEvent(error, {}));
-      sendJson(
-        response,
-        500,
-        JSON.stringify({ error: { code: 'INTERNAL', message: 'internal error' } }),
-        true,
-      );
     }
   }
 
+  const answering = { answer, refused, held, limits, isDraining: frame.isDraining };
   return {
-    handle(request, response) {
-      serve(request, response).catch((error: unknown) => onError(request, response, error));
+    handle: (request, response) => void exchange(request, response, answering),
+    answerRead(received, ahead) {
+      held.bytes += received.body.length;
+      return answer(received, ahead);
     },
+    refused,
     async settled() {
       while (running.size > 0) await Promise.all(running);
     },
-  };
-}
-
-/** Caches a result for one turn of the event loop, in which many requests may arrive. */
-function onceATurn<T>(find: () => T): () => T {
-  let found: { readonly value: T } | undefined;
-  return () => {
-    if (found === undefined) {
-      found = { value: find() };
-      setImmediate(() => {
-        found = undefined;
-      });
-    }
-    return found.value;
   };
 }
 

@@ -44,14 +44,21 @@ export interface Outcome {
  * run is judged in the same way but leaves no record. Every failure refuses the request.
  * Rejects with {WebhookError} REQUEST_* if the body is not an AdmissionReview, since the answer then has no uid
  * @param late whether the caller has stopped waiting; a late judgement is not recorded, because nobody will act on it
+ * @param ahead a reader's judgement by the current policies; it counts only if no attestations are required
  */
-export async function answerBody(body: Buffer, admission: Admission, late: () => boolean): Promise<Outcome> {
+export async function answerBody(
+  body: Buffer,
+  admission: Admission,
+  late: () => boolean,
+  ahead?: Judged,
+): Promise<Outcome> {
   let judged: Judged | undefined;
   try {
     if (late()) throw tooLate();
     const proved = await admission.claims?.(body);
     const facts = { time: admission.now(), id: admission.newId(), ...proved };
-    judged = await admission.judge(body, facts, () => !late());
+    judged =
+      (proved === undefined ? ahead : undefined) ?? (await admission.judge(body, facts, () => !late()));
     if (late()) throw tooLate();
     const { statement, kept } = judged;
     if (statement === undefined) return decided(judged);

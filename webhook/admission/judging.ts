@@ -59,9 +59,23 @@ export interface JudgingFrame {
  * creating the statement
  */
 export function judgeBody(body: Buffer, { judge, engine }: JudgingFrame, facts: JudgingFacts): Judged {
-  const { change, ...review } = parseReview(body);
-  const { time, id, ...proved } = facts;
-  const judgement = judge.review({ ...change, ...proved }, { time, id });
+  const review = parseReview(body);
+  return judgedOf(review, judgeReview(review, judge, facts), engine);
+}
+
+/** Evaluates the change of a review. @throws {EngineError} from the judge */
+export const judgeReview = (
+  { change }: Review,
+  judge: Judge,
+  { time, id, ...proved }: JudgingFacts,
+): Judgement => judge.review({ ...change, ...proved }, { time, id });
+
+/** Writes the answer and the unsigned statement of a judgement. @throws {EngineError} from creating the statement */
+export function judgedOf(
+  { change, ...review }: Review,
+  judgement: Judgement,
+  engine: EngineIdentity,
+): Judged {
   const { decision } = judgement;
   return {
     review,

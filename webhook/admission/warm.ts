@@ -2,12 +2,12 @@
 // Judges made-up admissions before the server takes real ones. The first admissions after a start take a hundred times as long as later
 // ones, because policies and the engine are compiled while they run.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Judged, JudgingFacts } from './judging.ts';
+import type { JudgingFacts } from './judging.ts';
 
 /** The settings for warming up. */
 export interface WarmFrame {
   /** See `JudgingThreads.judge`. The results are not recorded. */
-  readonly judge: (body: Buffer, facts: JudgingFacts, isWanted: () => boolean) => Promise<Judged>;
+  readonly judge: (body: Buffer, facts: JudgingFacts, isWanted: () => boolean) => Promise<unknown>;
   readonly threads: number;
   /** One namespace for each set of rules; at least one. */
   readonly namespaces: readonly string[];

@@ -5,6 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Watches the connections and requests of a server. */
 export interface Traffic {
+  /** The number of open connections. */
+  connections(): number;
   /**
    * Resolves after `maxMs`, or earlier if no connection is left or no request has arrived for `idleMs`. Meanwhile each answer closes its
    * connection, so that callers move to another server.
@@ -40,6 +42,7 @@ export function watch(server: Server): Traffic {
     });
   });
   return {
+    connections: () => sockets.size,
     async dwindled(maxMs, idleMs) {
       isLast = true;
       const [begin, isEarly] = [performance.now(), idleMs < maxMs];

@@ -54,51 +54,54 @@ const bodyOf = (name: string, kind = 'Pod', labels: Record<string, string> = { o
 const FACTS = { time: NOW, id: ID };
 
 describe('the judge beside the connections', () => {
-  it('judges ordinary admissions', () => {
+  it('judges ordinary admissions', async () => {
     const direct = open();
     direct.use(parts);
     const nameless = Buffer.from(JSON.stringify(reviewOf({ object: { metadata: { name: 'web' } } })));
-    expect(direct.judge(nameless, FACTS)?.verdict).toBe('deny');
-    expect(direct.judge(bodyOf('web'), FACTS)).toMatchObject({ verdict: 'allow', decision: { findings: 0 } });
-    expect(direct.judge(bodyOf('web', 'Pod', {}), FACTS)?.verdict).toBe('deny');
-    expect(() => direct.judge(Buffer.from('{}'), FACTS)).toThrow('AdmissionReview');
+    expect((await direct.judge(nameless, FACTS))?.verdict).toBe('deny');
+    expect(await direct.judge(bodyOf('web'), FACTS)).toMatchObject({
+      verdict: 'allow',
+      decision: { findings: 0 },
+    });
+    expect((await direct.judge(bodyOf('web', 'Pod', {}), FACTS))?.verdict).toBe('deny');
+    await expect(direct.judge(Buffer.from('{}'), FACTS)).rejects.toThrow('AdmissionReview');
   });
 
-  it('leaves an evaluation beyond its budget to a thread, and then the kind of the object', () => {
+  it('leaves an evaluation beyond its budget to a thread, and then the kind of the object', async () => {
     const direct = open();
-    expect(direct.judge(bodyOf('heavy'), FACTS)).toBeUndefined();
-    expect(direct.judge(bodyOf('web'), FACTS)).toBeUndefined();
-    expect(direct.judge(bodyOf('web', 'Service'), FACTS)?.verdict).toBe('allow');
+    expect(await direct.judge(bodyOf('heavy'), FACTS)).toBeUndefined();
+    expect(await direct.judge(bodyOf('web'), FACTS)).toBeUndefined();
+    expect((await direct.judge(bodyOf('web', 'Service'), FACTS))?.verdict).toBe('allow');
   });
 
-  it('does not take a kind for slow because one of its objects is invalid', () => {
+  it('does not take a kind for slow because one of its objects is invalid', async () => {
     const direct = open();
     const invalid = bodyOf('web').toString().replace('"metadata"', '"spec":{"n":1e999},"metadata"');
-    expect(() => direct.judge(Buffer.from(invalid), FACTS)).toThrow('number');
-    expect(direct.judge(bodyOf('web'), FACTS)?.verdict).toBe('allow');
+    await expect(direct.judge(Buffer.from(invalid), FACTS)).rejects.toThrow('number');
+    expect((await direct.judge(bodyOf('web'), FACTS))?.verdict).toBe('allow');
   });
 
-  it("leaves builtins that need OPA's program to a thread", () => {
-    expect(open().judge(bodyOf('rare'), FACTS)).toBeUndefined();
+  it("leaves builtins that need OPA's program to a thread", async () => {
+    expect(await open().judge(bodyOf('rare'), FACTS)).toBeUndefined();
   });
 
-  it('leaves large bodies and verified claims to a thread', () => {
+  it('leaves large bodies and verified claims to a thread', async () => {
     const direct = open();
-    expect(direct.judge(bodyOf('web', 'Pod', { owner: 'x'.repeat(70_000) }), FACTS)).toBeUndefined();
-    expect(direct.judge(bodyOf('web'), { ...FACTS, claims: new Map() })).toBeUndefined();
+    expect(await direct.judge(bodyOf('web', 'Pod', { owner: 'x'.repeat(70_000) }), FACTS)).toBeUndefined();
+    expect(await direct.judge(bodyOf('web'), { ...FACTS, claims: new Map() })).toBeUndefined();
   });
 
   it('has no policies before it is given some, and only the new ones afterwards', async () => {
     const direct = openDirectJudge({ version: '0', opa: '0' });
-    expect(direct.judge(bodyOf('web'), FACTS)).toBeUndefined();
+    expect(await direct.judge(bodyOf('web'), FACTS)).toBeUndefined();
     direct.use(parts);
     direct.use(await partsFor('package main\n\ndeny contains "all"\n'));
-    expect(direct.judge(bodyOf('web'), FACTS)?.verdict).toBe('deny');
+    expect((await direct.judge(bodyOf('web'), FACTS))?.verdict).toBe('deny');
     const broken = structuredClone(parts);
     if (!('rules' in broken)) throw new Error('one environment');
     const policies = broken.rules.policies.map((policy) => ({ ...policy, data: '{' }));
     expect(() => direct.use({ rules: { ...broken.rules, policies } })).toThrow(SyntaxError);
-    expect(direct.judge(bodyOf('web'), FACTS)).toBeUndefined();
+    expect(await direct.judge(bodyOf('web'), FACTS)).toBeUndefined();
   });
 });
 

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Passes a request from a reader to the main thread, which alone serves health, metrics and checks of whole sets.
+import { type IncomingMessage, type ServerResponse, request as send } from 'node:http';
+import { Duplex, pipeline } from 'node:stream';
+import type { MessagePort } from 'node:worker_threads';
+
+/** Sends a request as HTTP through a channel, and returns the answer to the caller. If that fails, the caller's connection is closed. */
+export function relay(request: IncomingMessage, response: ServerResponse, channel: MessagePort): void {
+  const stream = streamOver(channel);
+  response.once('close', () => {
+    stream.destroy();
+    // A refusal may come before the end of the body. The rest is discarded, so that the connection can carry the next request.
+    request.unpipe().resume();
+  });
+  // The reader has already answered `Expect: 100-continue`.
+  const { expect: _answered, ...headers } = request.headers;
+  try {
+    const passed = send({
+      createConnection: () => stream,
+      method: request.method,
+      path: request.url,
+      headers: { ...headers, connection: response.shouldKeepAlive ? 'keep-alive' : 'close' },
+    });
+    passed.on('response', (answer) => {
+      response.writeHead(answer.statusCode ?? 500, answer.headers);
+      pipeline(answer, response, () => undefined);
+    });
+    passed.on('error', () => response.headersSent || response.destroy());
+    passed.flushHeaders();
+    request.pipe(passed);
+  } catch {
+    response.destroy();
+  }
+}
+
+/** A stream of bytes between two threads. A writer waits until the other side has room, so a large body never piles up. */
+export function streamOver(channel: MessagePort): Duplex {
+  let written: (() => void) | undefined;
+  let owesRoom = false;
+  let isClosed = false;
+  const goOn = (): void => {
+    const waiting = written;
+    written = undefined;
+    waiting?.();
+  };
+  const close = (done: () => void): void => {
+    channel.close();
+    done();
+  };
+  const stream = new Duplex({
+    read() {
+      if (owesRoom) channel.postMessage('room');
+      owesRoom = false;
+    },
+    write(chunk: Buffer, _encoding, done) {
+      written = done;
+      if (isClosed || chunk.length === 0) goOn();
+      else channel.postMessage(new Uint8Array(chunk));
+    },
+    final: close,
+    destroy: (error, done) => close(() => done(error)),
+  });
+  channel.on('message', (message: Uint8Array | 'room') => {
+    if (message === 'room') return goOn();
+    owesRoom = true;
+    stream.push(message);
+  });
+  channel.once('close', () => {
+    isClosed = true;
+    stream.push(null);
+    goOn();
+  });
+  return stream;
+}
