@@ -24,7 +24,7 @@ export interface Difference {
 }
 
 export interface Outcome {
-  /** Pairs of a policy and an input. */
+  /** Pairs of a policy and an input, without those where either side reached a limit. */
   readonly pairs: number;
   /** Pairs with a value. */
   readonly answered: number;
@@ -77,12 +77,14 @@ export async function compare(
   const all = inputs.map((input, index) => ({ input, found: values[index] ?? TOO_SLOW }));
   const compared = all.filter(({ found }) => found !== TOO_SLOW);
   const answered = compared.filter(({ found }) => found !== '' && !found.startsWith('error: ')).length;
+  let limited = 0;
   for (const { input, found } of compared) {
     const [ours, opas] = [subject.answer(input), opaText(found)];
-    if (ours !== opas && !ours.startsWith(LIMITED))
+    if (ours.startsWith(LIMITED)) limited += 1;
+    else if (ours !== opas)
       return { pairs: compared.length, answered, difference: { policy, data, input, ours, opas } };
   }
-  return { pairs: compared.length, answered };
+  return { pairs: compared.length - limited, answered };
 }
 
 function messageOf(error: unknown): string {

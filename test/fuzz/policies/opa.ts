@@ -33,6 +33,8 @@ export function startOpa(): Opa {
   const binary = join(SOURCES, '.build', 'opa');
   execFileSync('go', ['build', '-trimpath', '-o', binary, '.'], {
     cwd: SOURCES,
+    // As for the other Go programs of the tests, so that they share compiled packages.
+    env: { ...process.env, CGO_ENABLED: '0' },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   const child = spawn(binary, [], { stdio: ['pipe', 'pipe', 'inherit'], env: { GOMAXPROCS: '1' } });
