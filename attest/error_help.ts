@@ -211,8 +211,8 @@ export const ATTEST_HELP = {
   },
   FORGE_REFUSED: {
     cause:
-      'GitLab or GitHub rejected the token, or does not show the merge request, deployment or run to it. Nothing was signed.',
-    cure: 'Pass a token that can read the API of the project with `--token`. Check the number, and `project` of the approval rule in `countersign.yaml`.',
+      'GitLab or GitHub rejected the token, or does not show the merge request, deployment or run to it. Nothing was signed. The code also means that GitLab refused the status of an external control.',
+    cure: 'Pass a token that can read the API of the project with `--token`. Check the number, and `project` of the approval rule in `countersign.yaml`. For an external control, check `--gitlab-secret` and the numbers.',
   },
 } as const satisfies Record<AttestErrorCode, ErrorHelp>;
 

@@ -179,6 +179,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'check who signed or attested an image',
     load: async () => (await import('./verify/image.ts')).verifyImageVerb,
   },
+  'report controls': {
+    task: 'records',
+    summary: 'show which controls of a framework are covered',
+    load: async () => (await import('./report/controls/verb.ts')).reportControls,
+  },
   'report evidence': {
     task: 'records',
     summary: 'pack the evidence for a compliance framework',

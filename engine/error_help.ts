@@ -102,7 +102,7 @@ export const ENGINE_HELP = {
   },
   POLICY_METADATA: {
     cause:
-      'A native rule lacks required metadata or is in a reserved package. A file of controls that names an unknown rule has the same code.',
+      'A native rule lacks required metadata or is in a reserved package. An unknown rule in a file of controls, or an unknown control in a rule, has the same code.',
     cure: 'Add a `# METADATA` block with title, description, severity, controls and remedy. `countersign policy check PATH` names what is missing; docs/policy-reference.md shows the fields.',
   },
   POLICY_BUILTIN: {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AttestError } from '../error.ts';
 import { parseStrict } from '../json.ts';
-import { type HttpAnswer, send } from '../oci/http.ts';
+import { type HttpAnswer, type HttpRequest, send } from '../oci/http.ts';
 import { malformed } from './reading.ts';
 
 /** The address of a forge and the credentials for it. */
@@ -74,22 +74,47 @@ function jsonOf({ body }: HttpAnswer): unknown {
   return value;
 }
 
-/** Retries requests that may succeed a little later. Every attempt is a new request. */
 async function askPatiently(url: URL, access: ForgeAccess, accepted: readonly number[]): Promise<HttpAnswer> {
+  const { answer, laterMs } = await withRetries(access, () => askOnce(url, access, READING));
+  if (accepted.includes(answer.status)) return answer;
+  throw laterMs === undefined ? refusalOf(url, answer) : tooLong(url, answer.status, laterMs);
+}
+
+/** Retries requests that may succeed a little later, and returns the last answer. `laterMs` is set if the forge still asks to wait. */
+export async function withRetries(
+  access: ForgeAccess,
+  ask: () => Promise<HttpAnswer>,
+): Promise<{ readonly answer: HttpAnswer; readonly laterMs: number | undefined }> {
   let waitedMs = 0;
   for (let tries = 1; ; tries++) {
-    const answer = await askOnce(url, access);
-    if (accepted.includes(answer.status)) return answer;
+    const answer = await ask();
     const laterMs = laterOf(answer, access.now(), tries);
-    if (laterMs === undefined) throw refusalOf(url, answer);
-    if (tries === MAX_TRIES || waitedMs + laterMs > MAX_WAIT_MS) throw tooLong(url, answer.status, laterMs);
+    if (laterMs === undefined || tries === MAX_TRIES || waitedMs + laterMs > MAX_WAIT_MS)
+      return { answer, laterMs };
     waitedMs += laterMs;
     await access.wait(laterMs);
   }
 }
 
-async function askOnce(url: URL, { kind, token, api }: ForgeAccess): Promise<HttpAnswer> {
+interface ForgeRequest extends Pick<HttpRequest, 'method' | 'headers' | 'body'> {
+  /** What to do if the forge cannot be reached. */
+  readonly hint: string;
+}
+
+const READING: ForgeRequest = {
+  method: 'GET',
+  headers: {},
+  hint: 'check api of the forge in the Project, and the network',
+};
+
+/** Sends one request. Rejects with {AttestError} FORGE_UNAVAILABLE */
+export async function askOnce(
+  url: URL,
+  { kind, token, api }: ForgeAccess,
+  { hint, ...request }: ForgeRequest,
+): Promise<HttpAnswer> {
   const headers = {
+    ...request.headers,
     accept: kind === 'github' ? 'application/vnd.github+json' : 'application/json',
     ...(kind === 'github' ? { 'x-github-api-version': '2022-11-28' } : {}),
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
@@ -99,13 +124,10 @@ async function askOnce(url: URL, { kind, token, api }: ForgeAccess): Promise<Htt
     privateHosts: [url.hostname.replace(/^\[|\]$/g, '').toLowerCase()],
   };
   try {
-    return await send({ method: 'GET', url, headers, maxBytes: MAX_BYTES, timeoutMs: TIMEOUT_MS }, rules);
+    return await send({ ...request, url, headers, maxBytes: MAX_BYTES, timeoutMs: TIMEOUT_MS }, rules);
   } catch (cause) {
     if (!(cause instanceof AttestError)) throw cause;
-    throw new AttestError('FORGE_UNAVAILABLE', cause.message, {
-      cause,
-      hint: 'check api of the forge in the Project, and the network',
-    });
+    throw new AttestError('FORGE_UNAVAILABLE', cause.message, { cause, hint });
   }
 }
 

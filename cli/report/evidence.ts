@@ -2,13 +2,12 @@
 
 import { join } from 'node:path';
 import { writeArchive } from '../../engine/archive/index.ts';
-import { EngineError } from '../../engine/index.ts';
+import type { Problem } from '../../engine/error.ts';
 import { isLarge } from '../../engine/record/listing.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { type PackedDecision, packPage } from '../../pages/controls/pack.ts';
 import { writeAnswer } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
-import type { LedgerPlace } from '../../project/ledger/place.ts';
-import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
 import { jsonText } from '../escape/json.ts';
 import { oneLine } from '../escape/log.ts';
@@ -16,22 +15,15 @@ import { markdownCode as code, markdownTable, markdownText } from '../escape/mar
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';
-import { type Given, givenBy } from '../ledger/given.ts';
-import { checksOf, flagsOf } from '../ledger/held.ts';
-import { ledgerPlace } from '../ledger/place.ts';
-import { type Recorded, recordedBetween, type Span, spanOf, withoutRevoked } from '../ledger/recorded.ts';
-import {
-  type ControlEvidence,
-  evidenceFor,
-  type Framework,
-  listed,
-  readFramework,
-  refuseUnknown,
-  unknownRules,
-} from './controls.ts';
-import { isMeant } from './population.ts';
-import { PACK_LIMITS, recordFiles, trustFiles } from './proofs.ts';
-import { codesIn, findRules } from './rules.ts';
+import type { Given } from '../ledger/given.ts';
+import { flagsOf } from '../ledger/held.ts';
+import { type Recorded, type Span, spanOf, withoutRevoked } from '../ledger/recorded.ts';
+import { ASSESS_FLAGS, type AssessedProject, assessProject, noRecords } from './controls/assess.ts';
+import { controlsCsv } from './controls/csv.ts';
+import { type Framework, readFramework } from './controls/framework.ts';
+import { type ControlEvidence, evidenceFor, listed } from './controls/listed.ts';
+import { oneProject } from './controls/projects.ts';
+import { keyFileOf, PACK_LIMITS, recordFiles, trustFiles } from './proofs.ts';
 import { SEAL_FLAGS, sealed } from './sealed.ts';
 import { waivedLine } from './waived.ts';
 
@@ -41,24 +33,9 @@ export const reportEvidence: Verb = {
     'Packs the evidence for a framework: controls, rules, decisions, records with their proofs, and keys.',
   positionals: '',
   details:
-    'Verify the pack with countersign verify report, and its records also with cosign.\nExit code: 0 every record in it holds; 1 a record does not hold, and the report names it; 3 there are no records.',
+    'Open index.html in the pack first. Verify the pack with countersign verify report, and its records also with cosign.\nExit code: 0 every record in it holds; 1 a record does not hold, and the report names it; 3 there are no records.',
   flags: {
-    framework: { value: 'NAME|FILE', help: 'soc2, or a file of your own controls (kind: Controls)' },
-    env: {
-      value: 'PATTERN',
-      help: "only environments whose name matches, with * for any characters: 'production/*'",
-    },
-    from: { value: 'DATE', help: 'include decisions from this time on (2026-11-24, or a time in UTC)' },
-    to: { value: 'DATE', help: 'include decisions before this time (default now)' },
-    trust: {
-      value: 'FILE',
-      help: "keys and logs that you trust (default: those of the Project if it names logs, else trust.json of the state folder with the Project's keys)",
-    },
-    policy: {
-      value: 'PATH',
-      multiple: true,
-      help: 'further policies with rules that the controls name, such as earlier policies',
-    },
+    ...ASSESS_FLAGS,
     ...LEDGER_FLAGS,
     ...SEAL_FLAGS,
     out: { value: 'FILE', help: 'file to write the pack to (.tar.gz or .tar)' },
@@ -77,28 +54,25 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const installation = findInstallation();
   const reader = openYamlReader(installation.toolchain);
   const framework = readFramework(asked, installation.policies, reader);
-  const found = findProject(args.text('project'), reader);
-  const place = ledgerPlace(args, found);
-  const given = givenBy(args, { found, state: place.state, now: io.now() });
-  const pattern = args.text('env');
-  const records = (await recordedBetween(place, span, given)).filter(
-    ({ decision }) => pattern === undefined || isMeant(pattern, decision.scope.environment),
-  );
-  if (records.length === 0)
-    throw new EngineError('INPUT_EMPTY', 'there are no records to pack', {
-      hint: 'choose another period, or other environments',
-    });
-  const failing = records.filter((record) => faultsOf(checksOf(record, given)).length > 0);
-  const rules = await findRules({ args, io, installation, reader, found, state: place.state, records });
-  await refuseMisspelt(framework, rules.codes, place);
-  const evidence = evidenceFor(framework, records, rules.actsAtAdmission);
+  const project = oneProject(args, reader);
+  const assessed = await assessProject({ args, io, installation, reader, framework, span, ...project });
+  const { given, records, failing, environments } = assessed;
+  const [first] = records;
+  if (first === undefined) throw noRecords();
+  for (const problem of assessed.problems) io.err(warningOf(problem));
+  const evidence = evidenceFor(assessed.controls, records, assessed.rules.actsAtAdmission);
+  const assessment = { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
+  const example = { decision: first.decision, key: keyFileOf(first, given) };
+  const page = packPage({ assessment, decisions: statesOf(assessed), isSigned: args.has('key'), example });
   const files = [
+    { path: 'index.html', text: page },
+    { path: 'controls.csv', text: controlsCsv(assessment) },
     { path: 'index.json', text: indexText({ framework, span, evidence, records, failing }) },
     { path: 'report.md', text: reportText({ framework, span, evidence, records, failing, given }) },
     ...records.flatMap((record) => recordFiles(join('records', record.decision.id), record)),
     ...trustFiles(given),
   ];
-  const whole = await sealed(files, place, { args, io });
+  const whole = await sealed(files, project.place, { args, io });
   const archived = whole.map(({ path, text }) => ({ path, bytes: Buffer.from(text) }));
   writeAnswer(out, writeArchive(archived, out, PACK_LIMITS));
   io.out(`${oneLine(out)}: ${counted(records, 'record')} for ${counted(evidence, 'control')}\n`);
@@ -106,26 +80,22 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   return failing.length > 0 ? 1 : 0;
 }
 
-/** Earlier records may name rules of earlier policies. The whole ledger is read only if a rule is not known otherwise. */
-async function refuseMisspelt(
-  framework: Framework,
-  codes: ReadonlySet<string>,
-  place: LedgerPlace,
-): Promise<void> {
-  if (unknownRules(framework, codes).length === 0) return;
-  const all = await recordedBetween(place, { from: new Date(0), to: new Date(LAST_MS) });
-  refuseUnknown(framework, new Set([...codes, ...codesIn(all)]));
-}
-
-/** The last time that a Date can hold. */
-const LAST_MS = 8.64e15;
-
 const counted = (of: readonly unknown[], noun: string): string =>
   `${of.length} ${noun}${of.length === 1 ? '' : 's'}`;
 
-/** The faults of a proof. A verdict other than allow is not a fault, because a denial is evidence too. */
-const faultsOf = (checks: ReturnType<typeof checksOf>): ReturnType<typeof checksOf> =>
-  checks.filter(({ name, holds }) => !holds && name !== 'decision');
+function statesOf({ records, failing }: AssessedProject): readonly PackedDecision[] {
+  const [invalid, standing] = [new Set(failing), new Set(withoutRevoked(records, records))];
+  return records.map((record) => {
+    const state = standing.has(record) ? 'valid' : 'revoked';
+    return { decision: record.decision, state: invalid.has(record) ? 'invalid' : state };
+  });
+}
+
+/** Unknown controls only warn here, because packs were made from such rules before controls were checked. */
+function warningOf({ location, message }: Problem): string {
+  const place = location === undefined ? '' : `${location.file}:${location.line}:${location.column}: `;
+  return `warning: ${oneLine(place + message)}\n`;
+}
 
 interface Pack {
   readonly framework: Framework;

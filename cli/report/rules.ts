@@ -49,9 +49,24 @@ export const OWN_RULES: readonly string[] = [
   'record.revoked',
 ] satisfies readonly FindingCode[];
 
+/** The metadata of a rule that reports use. */
+export type RuleMetadata = Pick<Rule, 'title' | 'controls' | 'evidenceFrom' | 'actsAt'>;
+
+/** The rules of one policy, and the files that define them. */
+export interface RulesWithSources {
+  readonly rules: readonly Rule[];
+  readonly sources: readonly RegoSource[];
+}
+
 /** The known rules. */
 export interface KnownRules {
   readonly codes: ReadonlySet<string>;
+  /** By code. Today's metadata comes first, then that of kept policies, then the controls that findings name. */
+  readonly metadata: ReadonlyMap<string, RuleMetadata>;
+  /** The codes of the shipped rules. */
+  readonly shipped: ReadonlySet<string>;
+  /** The policies of the Project and of `--policy`. */
+  readonly own: readonly RulesWithSources[];
   /** Whether a rule acts only at admission, according to the kept policies of a decision or to the policies of today. */
   readonly actsAtAdmission: (decision: DecisionPredicate, rule: string) => boolean;
 }
@@ -74,7 +89,8 @@ export interface RulesQuestion {
  */
 export async function findRules(question: RulesQuestion): Promise<KnownRules> {
   const { state, records } = question;
-  const today = new Map((await rulesOfToday(question)).map((rule) => [rule.code, rule]));
+  const { shipped, own } = await rulesOfToday(question);
+  const today = new Map([...shipped, ...own.flatMap(({ rules }) => rules)].map((rule) => [rule.code, rule]));
   const kept = keptRules(state, records);
   const isAtAdmission = (rule: Rule | undefined): boolean => rule?.actsAt === 'admission';
   return {
@@ -84,6 +100,15 @@ export async function findRules(question: RulesQuestion): Promise<KnownRules> {
       ...[...kept.values()].flatMap((rules) => [...rules.keys()]),
       ...codesIn(records),
     ]),
+    metadata: new Map<string, RuleMetadata>([
+      ...records.flatMap(({ decision }) =>
+        decision.findings.map(({ rule, controls }) => [rule, { title: rule, controls }] as const),
+      ),
+      ...[...kept.values()].flatMap((rules) => [...rules]),
+      ...today,
+    ]),
+    shipped: new Set(shipped.map(({ code }) => code)),
+    own,
     actsAtAdmission: ({ policies }, code) =>
       isAtAdmission(today.get(code)) ||
       policies.some(({ digest }) => isAtAdmission(kept.get(digest.sha256)?.get(code))),
@@ -97,15 +122,18 @@ export const codesIn = (records: readonly Recorded[]): readonly string[] =>
     ...[...findings, ...omittedFindings].map(({ rule }) => rule),
   ]);
 
-async function rulesOfToday(question: RulesQuestion): Promise<readonly Rule[]> {
+async function rulesOfToday(
+  question: RulesQuestion,
+): Promise<{ readonly shipped: readonly Rule[]; readonly own: readonly RulesWithSources[] }> {
   const { args, io, installation, found } = question;
   const toolchain = openRegoToolchain({ directory: installation.toolchain, deadlineMs: DEADLINE_MS });
   try {
-    const shipped = readRegoSources(join(installation.policies, 'rules'));
-    const rules = [...(await rulesFrom(shipped, DEFAULT_NAMESPACES, { toolchain, installation }))];
+    const files = readRegoSources(join(installation.policies, 'rules'));
+    const shipped = await rulesFrom(files, DEFAULT_NAMESPACES, { toolchain, installation });
+    const own: RulesWithSources[] = [];
     const read = async (path: string, namespaces: Namespaces, version?: 'v0' | 'v1'): Promise<void> => {
       const sources = inVersion(await sourcesAt(path, question), version);
-      rules.push(...(await rulesFrom(sources, namespaces, { toolchain, installation })));
+      own.push({ sources, rules: await rulesFrom(sources, namespaces, { toolchain, installation }) });
     };
     for (const path of args.list('policy')) await read(path, { names: [], all: true });
     for (const { path, namespaces: names, regoVersion } of found?.project.policies ?? [])
@@ -116,7 +144,7 @@ async function rulesOfToday(question: RulesQuestion): Promise<readonly Rule[]> {
         if (!(error instanceof EngineError || error instanceof AttestError)) throw error;
         io.err(`warning: ${oneLine(`cannot read the rules of ${JSON.stringify(path)}: ${error.message}`)}\n`);
       }
-    return rules;
+    return { shipped, own };
   } finally {
     await toolchain.close();
   }

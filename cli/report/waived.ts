@@ -13,5 +13,6 @@ export function waivedLine(records: readonly Recorded[]): string {
   return `Waivers covered ${isCapped ? 'at least ' : ''}${findings} finding${findings === 1 ? '' : 's'} in ${waived.length} of these decisions; ${broken} were let through by break-glass.`;
 }
 
-const isWaived = ({ result, waiver }: Recorded['decision']['findings'][number]): boolean =>
+/** Whether a signed waiver covered a finding. */
+export const isWaived = ({ result, waiver }: Recorded['decision']['findings'][number]): boolean =>
   result === 'skip' && waiver !== undefined;

@@ -22,6 +22,9 @@ function describe(annotation: RegoAnnotation | undefined): Partial<Rule> {
     ...(title === undefined ? {} : { title }),
     ...(isSeverity(custom['severity']) ? { severity: custom['severity'] } : {}),
     controls: textsAt(custom, 'controls'),
+    ...(custom['evidence_from'] === undefined
+      ? {}
+      : { evidenceFrom: [custom['evidence_from']].flat().filter((kind) => typeof kind === 'string') }),
     ...(remedy === undefined ? {} : { remedy }),
     ...(effectiveOn === undefined ? {} : { effectiveOn }),
     ...(isPhase(custom['acts_at']) ? { actsAt: custom['acts_at'] } : {}),
@@ -111,7 +114,10 @@ export function conftestRule(module: RegoModuleInfo, name: string): Rule {
   };
 }
 
-const rest = (found: Partial<Rule>): Pick<Rule, 'remedy' | 'effectiveOn' | 'actsAt' | 'parameters'> => ({
+const rest = (
+  found: Partial<Rule>,
+): Pick<Rule, 'evidenceFrom' | 'remedy' | 'effectiveOn' | 'actsAt' | 'parameters'> => ({
+  ...(found.evidenceFrom === undefined ? {} : { evidenceFrom: found.evidenceFrom }),
   ...(found.remedy === undefined ? {} : { remedy: found.remedy }),
   ...(found.effectiveOn === undefined ? {} : { effectiveOn: found.effectiveOn }),
   ...(found.actsAt === undefined ? {} : { actsAt: found.actsAt }),

@@ -25,6 +25,8 @@ export interface Rule {
   /** Set if the metadata states no severity. `severity` is then the default, and `failOn` of an environment has no effect on the rule. */
   readonly isSeverityAssumed?: true;
   readonly controls: readonly string[];
+  /** The kinds whose passing counts as evidence for the controls; `workloads` stands for all that run containers. */
+  readonly evidenceFrom?: readonly string[];
   readonly remedy?: string;
   /** Before this date, a fail is only a warning. RFC 3339: a date in UTC, or a time with its offset. */
   readonly effectiveOn?: string;

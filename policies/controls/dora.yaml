@@ -1,20 +1,35 @@
+# The rules of a control are those that name it in their metadata, as dora:ID. Titles are our own words.
 apiVersion: countersign.dev/v1alpha1
 kind: Controls
 name: dora
-description: Which rules give evidence for articles of the EU regulation 2022/2554 (DORA) that deployments touch. Incident reports, tests and contracts are not in it.
+title: DORA, Regulation (EU) 2022/2554
 controls:
-  - id: Art.8
-    title: programs and their dependencies are listed
-    rules: [images.sbom]
-  - id: Art.9(2)
-    title: systems keep data available, authentic, intact and confidential
-    rules: ["network.*", "pod.*", "secrets.*"]
-  - id: Art.9(4)(c)
-    title: access is limited to what is needed and approved
-    rules: ["rbac.*"]
-  - id: Art.9(4)(e)
-    title: changes are recorded, tested, assessed and approved
-    rules: ["*"]
-  - id: Art.9(4)(f)
-    title: updates and patches are documented and arrive
-    rules: [images.age, images.vulnerabilities]
+  - id: Art.8.4
+    title: software and its dependencies are listed
+    notCovered: hardware, and which assets are critical
+  - id: Art.9.2
+    title: applications stay available when a part fails
+    notCovered: recovery plans, and protection of stored data
+  - id: Art.9.3.a
+    title: data is transferred securely
+    notCovered: transfers outside of the cluster
+  - id: Art.9.4.b
+    title: networks are limited and separated
+    notCovered: isolation during an attack
+  - id: Art.9.4.c
+    title: access is limited to what is needed
+    notCovered: physical access, and reviews of access rights
+  - id: Art.9.4.e
+    title: changes are checked, approved and recorded
+    processes: [policy-checks, approvals, separation-of-duties, records]
+    notCovered: tests and risk assessment of a change
+  - id: Art.9.4.f
+    title: updates and patches arrive
+    notCovered: the written patch policy, and updates of nodes
+notCovered:
+  - title: governance and the rest of risk management (Articles 1 to 16)
+    ids: ["Art.{1..16}"]
+  - title: incident reports and resilience tests (Articles 17 to 27)
+    ids: ["Art.{17..27}"]
+  - title: third parties, information sharing and supervision (from Article 28)
+    ids: ["Art.{28..64}"]

@@ -1,20 +1,27 @@
+# The rules of a control are those that name it in their metadata, as nis2:ID. Titles are our own words.
 apiVersion: countersign.dev/v1alpha1
 kind: Controls
 name: nis2
-description: Which rules give evidence for measures in Article 21 of the EU directive 2022/2555 (NIS2) that deployments touch. Incidents, crises and training are not in it.
+title: NIS2, Directive (EU) 2022/2555
 controls:
-  - id: Art.21(2)(c)
+  - id: Art.21.2.c
     title: services continue after a failure
-    rules: [pod.replicas, pod.resource-limits, pod.topology-spread]
-  - id: Art.21(2)(d)
-    title: the supply chain is secure
-    rules: ["delivery.*", "images.*"]
-  - id: Art.21(2)(e)
-    title: systems are developed and maintained securely, and weaknesses are handled
-    rules: ["*"]
-  - id: Art.21(2)(h)
-    title: cryptography is used where it belongs
-    rules: [delivery.flux-transport, network.gateway-tls, network.ingress-tls, network.mesh-mtls]
-  - id: Art.21(2)(i)
+    notCovered: backups, disaster recovery and crisis management
+  - id: Art.21.2.d
+    title: software comes from verified sources
+    notCovered: assessment of suppliers
+  - id: Art.21.2.e
+    title: changes are checked and recorded, and weaknesses are handled
+    processes: [policy-checks, records]
+    notCovered: procurement, and disclosure of weaknesses
+  - id: Art.21.2.h
+    title: traffic is encrypted
+    notCovered: the written policy, key management and stored data
+  - id: Art.21.2.i
     title: access is controlled
-    rules: ["rbac.*", "secrets.*"]
+    notCovered: personnel security and asset management
+notCovered:
+  - title: risk analysis, incidents, effectiveness reviews, training and authentication
+    ids: [Art.21.2.a, Art.21.2.b, Art.21.2.f, Art.21.2.g, Art.21.2.j]
+  - title: governance, reporting duties and all other provisions
+    ids: ["Art.{1..20}", Art.21.1, "Art.21.{3..5}", "Art.{22..46}"]

@@ -1,44 +1,76 @@
+# The rules of a control are those that name it in their metadata, as nist-800-53:ID. Titles are our own words.
 apiVersion: countersign.dev/v1alpha1
 kind: Controls
 name: nist-800-53
-description: Which rules give evidence for controls of NIST SP 800-53 rev. 5 that deployments touch. Organisation, personnel and physical controls are not in it.
+title: NIST SP 800-53 rev. 5
 controls:
-  - id: AC-3
-    title: access is enforced as it was approved
-    rules: ["rbac.*"]
+  - id: AC-5
+    title: nobody approves their own change
+    processes: [separation-of-duties]
+    notCovered: duties other than deployments
   - id: AC-6
     title: programs and people have the least privilege
-    rules: [pod.capabilities, pod.privilege-escalation, pod.privileged, pod.run-as-non-root, "rbac.*"]
+    notCovered: accounts outside of Kubernetes
+  - id: AU-12
+    title: deployment decisions produce audit records
+    processes: [records]
+    notCovered: all other events
+  - id: CM-2
+    title: the deployed versions are stated exactly
+    notCovered: reviews of the baseline
   - id: CM-3
-    title: changes are reviewed, decided and recorded
-    rules: ["*"]
+    title: changes are checked, approved and recorded
+    processes: [policy-checks, approvals, records]
+    notCovered: oversight by a change board
   - id: CM-5
-    title: few can change the system, and past no control
-    rules: [delivery.flux-account, rbac.admission, rbac.exec]
+    title: few can change the system
+    notCovered: physical access, and access to repositories
   - id: CM-6
-    title: settings follow a secure baseline
-    rules: ["pod.*"]
+    title: settings follow a secure standard
+    notCovered: settings of nodes and of the control plane
+  - id: CM-7
+    title: unneeded ports and functions are off
+    notCovered: services on nodes
+  - id: CM-8
+    title: software components are listed
+    notCovered: hardware, and software outside of images
+  - id: CM-11
+    title: software comes only from allowed sources
+    notCovered: software on nodes and devices
   - id: CM-14
     title: only signed components are installed
-    rules: [delivery.flux-verification, images.signature]
+    notCovered: firmware and software on nodes
   - id: IA-5
-    title: credentials are protected and end
-    rules: ["secrets.*", pod.projected-token, pod.service-account-token]
+    title: credentials are protected
+    notCovered: how credentials are issued and rotated
   - id: RA-5
-    title: weaknesses are scanned for and mended
-    rules: [images.vulnerabilities]
+    title: images are scanned for weaknesses
+    notCovered: scans of nodes and networks
+  - id: SC-6
+    title: no application takes the resources of others
+    notCovered: quotas of namespaces
   - id: SC-7
-    title: the borders of the system are guarded
-    rules: ["network.*", pod.host-ports]
+    title: the boundaries of the system are guarded
+    notCovered: firewalls, and monitoring of traffic
   - id: SC-8
     title: transmitted data is protected
-    rules: [delivery.flux-transport, network.gateway-tls, network.ingress-tls, network.mesh-mtls]
+    notCovered: cipher strength
   - id: SC-39
     title: processes are isolated from each other
-    rules: [pod.added-capabilities, pod.apparmor, pod.capabilities, pod.host-namespaces, pod.host-path, pod.host-ports, pod.host-process, pod.privilege-escalation, pod.privileged, pod.proc-mount, pod.runtime-socket, pod.seccomp-profile, pod.seccomp-unconfined, pod.selinux, pod.sysctls]
+    notCovered: flaws of the kernel and the container runtime
+  - id: SI-2
+    title: known flaws are removed in time
+    notCovered: updates of nodes, and tests of updates
   - id: SI-7
-    title: changed software is detected
-    rules: [images.digest, images.signature]
+    title: changed software is detected before it runs
+    notCovered: changes at run time
   - id: SR-4
     title: the origin of components is known
-    rules: [images.provenance, images.sbom]
+    notCovered: hardware and data
+notCovered:
+  - title: all enhancements, and the other controls of the families above
+    ids: ["AC-{1..25}", "AU-{1..16}", "CM-{1..14}", "IA-{1..13}", "RA-{1..10}", "SC-{1..51}", "SI-{1..23}", "SR-{1..12}"]
+  - title: training, assessment, contingency, incidents, maintenance and media
+    ids: ["AT-{1..6}", "CA-{1..9}", "CP-{1..13}", "IR-{1..10}", "MA-{1..7}", "MP-{1..8}"]
+  - title: premises, planning, programme management, personnel, privacy and acquisition
+    ids: ["PE-{1..23}", "PL-{1..11}", "PM-{1..32}", "PS-{1..9}", "PT-{1..8}", "SA-{1..24}"]

@@ -1,23 +1,42 @@
+# The rules of a control are those that name it in their metadata, as nsa-cisa:ID. Titles are our own words.
 apiVersion: countersign.dev/v1alpha1
 kind: Controls
 name: nsa-cisa
-description: Which rules give evidence for the Kubernetes Hardening Guide of NSA and CISA, version 1.2. Audit logs and updates of the cluster are not in it.
+title: NSA/CISA Kubernetes Hardening Guide 1.2
 controls:
-  - id: pod-security
-    title: containers have few rights and cannot change themselves
-    rules: [pod.added-capabilities, pod.apparmor, pod.capabilities, pod.host-namespaces, pod.host-path, pod.host-ports, pod.host-process, pod.privilege-escalation, pod.privileged, pod.proc-mount, pod.runtime-socket, pod.seccomp-profile, pod.seccomp-unconfined, pod.selinux, pod.sysctls, pod.read-only-root, pod.run-as-non-root]
-  - id: image-security
-    title: images are scanned and come from known builds
-    rules: ["images.*"]
-  - id: network-separation
+  - id: non-root-containers
+    title: containers do not run as root
+    notCovered: rootless container engines
+  - id: immutable-container-file-systems
+    title: containers cannot change their own files
+  - id: building-secure-container-images
+    title: images are checked before they run
+    notCovered: the security of the registry
+  - id: pod-security-enforcement
+    title: pods cannot take over their node
+  - id: protecting-pod-service-account-tokens
+    title: pods get a token only if they need it
+  - id: hardening-container-environments
+    title: the kernel confines containers
+    notCovered: hypervisors and sandboxes
+  - id: namespaces
+    title: applications have namespaces of their own
+  - id: network-separation-and-hardening
     title: traffic is limited and encrypted
-    rules: ["network.*", pod.host-ports]
+    notCovered: firewalls, and whether the network plugin enforces policies
   - id: resource-policies
     title: no application uses up a node
-    rules: [pod.resource-limits]
+    notCovered: quotas of namespaces
   - id: secrets
     title: credentials are encrypted and limited
-    rules: ["secrets.*", pod.projected-token, pod.service-account-token]
+    notCovered: encryption of etcd
   - id: authentication-and-authorization
-    title: people and programs have the least rights they need
-    rules: ["rbac.*"]
+    title: people and programs have only the rights they need
+    notCovered: how users sign in
+notCovered:
+  - title: the control plane, nodes and the cloud around them
+    ids: [control-plane-hardening, worker-node-segmentation, encryption, protecting-sensitive-cloud-infrastructure]
+  - title: audit logs of the cluster, and threat detection
+    ids: [audit-logging-and-threat-detection]
+  - title: updates of the cluster
+    ids: [upgrading-and-application-security-practices]

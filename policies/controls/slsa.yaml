@@ -1,14 +1,18 @@
+# The rules of a control are those that name it in their metadata, as slsa:ID. Titles are our own words.
 apiVersion: countersign.dev/v1alpha1
 kind: Controls
 name: slsa
-description: Which rules give evidence for the build track of SLSA 1.1. The source track is not in it.
+title: SLSA 1.1, build track
 controls:
   - id: build-L1
     title: provenance shows how the image was built
-    rules: [images.provenance]
+    notCovered: whether the build process is consistent
   - id: build-L2
-    title: the build service signed the provenance
-    rules: [images.provenance]
+    title: a trusted builder signed the provenance
+    notCovered: whether the builder that you trust is a hosted platform
   - id: verification
-    title: whoever deploys checks the provenance of the exact image
-    rules: [images.digest, images.provenance]
+    title: provenance is compared with expectations before deployment
+    notCovered: provenance of dependencies
+notCovered:
+  - title: isolation of builds and of signing keys (level 3), which requires an assessment of the build platform
+    ids: [build-L3]

@@ -1,20 +1,38 @@
+# The rules of a control are those that name it in their metadata, as soc2:ID. Titles are our own words.
 apiVersion: countersign.dev/v1alpha1
 kind: Controls
 name: soc2
-description: Which rules give evidence for which trust services criteria (2017); what a criterion asks beyond them is not in it.
+title: SOC 2 trust services criteria (2017)
 controls:
   - id: CC6.1
-    title: what runs is reached by those who were given a role, and no others
-    rules: [rbac.*, pod.service-account-token]
+    title: access rights and credentials are restricted
+    alsoList: ["rbac.*"]
+    notCovered: how users sign in, and encryption of stored data
   - id: CC6.6
-    title: what runs cannot reach out of its place
-    rules: [pod.capabilities, pod.host-namespaces, pod.host-path, pod.privilege-escalation, pod.privileged]
+    title: the boundaries of applications are protected
+    notCovered: firewalls and remote access
+  - id: CC6.7
+    title: data is encrypted in transit
+    notCovered: removable media and devices
   - id: CC6.8
     title: software that was not meant to run is kept out
-    rules: [images.*, pod.read-only-root]
+    alsoList: ["images.*"]
+    notCovered: malware detection
   - id: CC7.1
-    title: configurations are looked at for weaknesses
-    rules: [schema.*, pod.run-as-non-root, pod.resource-limits]
+    title: deployments are checked for weaknesses
+    alsoList: ["schema.*"]
+    notCovered: scans of nodes and networks
   - id: CC8.1
-    title: changes are decided under stated rules before they are made
-    rules: ["*"]
+    title: changes are checked, approved and recorded before they are made
+    processes: [policy-checks, approvals, separation-of-duties, records]
+    alsoList: ["*"]
+    notCovered: design and tests of a change
+notCovered:
+  - title: governance, communication, risk assessment and monitoring
+    ids: ["CC1.{1..5}", "CC2.{1..3}", "CC3.{1..4}", "CC4.{1..2}", "CC5.{1..3}"]
+  - title: user accounts, physical access and disposal
+    ids: ["CC6.{2..5}"]
+  - title: incidents, recovery and vendors
+    ids: ["CC7.{2..5}", "CC9.{1..2}"]
+  - title: availability, confidentiality, processing integrity and privacy
+    ids: ["A1.{1..3}", "C1.{1..2}", "PI1.{1..5}", "P{1..8}"]

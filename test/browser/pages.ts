@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the pages that the browser opens, each as the command makes it.
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
@@ -46,6 +46,34 @@ export function writePages(folder: string): readonly PageFile[] {
     page('environments', 'Stopped for 1 of 2 environments', 1, `${project}/in/web`, ...all),
     page('many', 'Denied: ', 1, input('many.yaml', many.join('\n---\n'))),
     page('foreign', 'Denied: ', 1, '--schema', 'off', input('foreign.yaml', foreign)),
+    ...auditPages(folder),
+  ];
+}
+
+/** The controls report and the front page of an evidence pack, from a copy of the released ledger. */
+function auditPages(folder: string): readonly PageFile[] {
+  const cwd = join(folder, 'shop');
+  rmSync(cwd, { recursive: true, force: true });
+  cpSync(join(ROOT, 'test/released/state'), cwd, { recursive: true });
+  const report = (exit: number, ...words: string[]): void => {
+    const argv = [
+      join(ROOT, 'cli/launcher.cjs'),
+      'report',
+      ...words,
+      '--from',
+      '2026-12-01',
+      '--to',
+      '2027-01-01',
+    ];
+    const { status, stderr } = spawnSync(process.execPath, argv, { cwd, encoding: 'utf8' });
+    if (status !== exit) throw new Error(`${words[0]}: exit ${status}, not ${exit}\n${stderr}`);
+  };
+  report(1, 'controls', '--framework', 'iso27001', '--format', 'html=controls.html');
+  report(0, 'evidence', '--framework', 'soc2', '--out', 'pack.tar');
+  execFileSync('tar', ['xf', 'pack.tar', 'index.html'], { cwd });
+  return [
+    { name: 'controls', file: join(cwd, 'controls.html'), heading: 'Controls of ISO' },
+    { name: 'evidence', file: join(cwd, 'index.html'), heading: 'Evidence for SOC 2' },
   ];
 }
 

@@ -233,6 +233,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   audit: 'env project namespaces kubeconfig context cluster without policy format all group fail-on',
   replay: 'from state policy instead format project trust partial',
   'inputs prune': 'project state dry-run',
+  'report controls': 'framework env from trust policy format state project ledger',
   'report evidence': 'framework env from to trust policy state project ledger out key',
   'report sample': 'env from to count seed changes trust state project ledger out key',
   'report vsa': 'trust project env cluster key state ledger out',

@@ -1,22 +1,137 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readdirSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { describe, expect, it } from '@jest/globals';
-import { readFramework, unknownRules } from '../../cli/report/controls.ts';
-import { SCHEMA_RULES } from '../../engine/schema/index.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { type Framework, readFramework, shippedFrameworks } from '../../cli/report/controls/framework.ts';
+import { isKnown, mapControls, withKinds } from '../../cli/report/controls/mapping.ts';
+import type { KnownRules } from '../../cli/report/rules.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { shippedCodes } from '../../project/policies/pages.ts';
+import { temporaryFolders } from '../attest/fixture.ts';
 
 const policies = resolve('policies');
 const reader = openYamlReader(resolve('engine/toolchain/built'));
-const codes = new Set([...shippedCodes(policies), ...SCHEMA_RULES]);
-const names = readdirSync(resolve(policies, 'controls')).map((file) => file.replace('.yaml', ''));
+const read = (name: string): Framework => readFramework(name, policies, reader);
+const frameworks = shippedFrameworks(policies).map(read);
+const folders = temporaryFolders();
+afterAll(() => folders.removeAll());
 
-describe('a shipped framework', () => {
-  it.each(names)('names only known rules, and each control once: %s', (name) => {
-    const framework = readFramework(name, policies, reader);
-    const ids = framework.controls.map(({ id }) => id);
-    expect({ name: framework.name, unknown: unknownRules(framework, codes) }).toEqual({ name, unknown: [] });
-    expect(ids).toEqual([...new Set(ids)]);
+const shipped = shippedCodes(policies).map((code) => {
+  const [category = '', name = ''] = code.split('.');
+  const text = readFileSync(
+    join(policies, 'rules', category, name, `${name.replaceAll('-', '_')}.rego`),
+    'utf8',
+  );
+  const list = (key: string): string[] =>
+    new RegExp(`^# +${key}: \\[(.+)\\]$`, 'm').exec(text)?.[1]?.split(', ') ?? [];
+  return { code, title: code, controls: list('controls'), evidenceFrom: list('evidence_from') };
+});
+
+/** The shipped rules, and the rule `own.rule` with these controls. */
+function rulesWith(...controls: string[]): KnownRules {
+  const metadata = new Map(
+    [...shipped, { code: 'own.rule', title: 't', controls }].map((rule) => [rule.code, rule]),
+  );
+  return {
+    metadata,
+    codes: new Set(metadata.keys()),
+    shipped: new Set(shipped.map(({ code }) => code)),
+    own: [],
+    actsAtAdmission: () => false,
+  };
+}
+
+function own(text: string): Framework {
+  const file = join(folders.make(), 'own.yaml');
+  writeFileSync(file, `kind: Controls\nname: soc2\n${text}\n`);
+  return read(file);
+}
+
+describe('the shipped mapping', () => {
+  it.each(frameworks)(
+    'gives each control a rule or a process, and says what is not covered: $name',
+    (framework) => {
+      const controls = mapControls(framework, rulesWith());
+      expect(controls.filter(({ codes, processes }) => codes.length + processes.length === 0)).toEqual([]);
+      expect([...framework.problems, ...controls.flatMap(({ rules }) => rules)]).toEqual([]);
+      expect(framework.notCovered).not.toEqual([]);
+    },
+  );
+
+  it('has only rules that name listed controls, and the kinds that prove them', () => {
+    const listed = frameworks.flatMap(({ prefix, controls }) => controls.map(({ id }) => `${prefix}:${id}`));
+    expect(
+      shipped.flatMap(({ code, controls }) =>
+        controls.filter((one) => !listed.includes(one)).map((one) => `${code} ${one}`),
+      ),
+    ).toEqual([]);
+    expect(
+      shipped
+        .filter(({ controls, evidenceFrom }) => controls.length > 0 && evidenceFrom.length === 0)
+        .map(({ code }) => code),
+    ).toEqual([]);
+  });
+});
+
+describe("a user's rule", () => {
+  it('joins a listed control, and adds one from the rest of the framework', () => {
+    const controls = mapControls(
+      read('soc2'),
+      rulesWith('soc2:CC6.1', 'soc2:CC1.3', 'soc2:CC1.9', 'acme:CC8.1'),
+    );
+    expect(controls.filter(({ codes }) => codes.includes('own.rule')).map(({ id }) => id)).toEqual([
+      'CC6.1',
+      'CC1.3',
+    ]);
+  });
+
+  it('may name any control of the framework, or a part of one', () => {
+    const nist = read('nist-800-53');
+    expect(['AC-25', 'AC-6(1)', 'AC-26', 'AC-06', 'ac-6', 'AC-'].filter((id) => isKnown(nist, id))).toEqual([
+      'AC-25',
+      'AC-6(1)',
+    ]);
+  });
+});
+
+describe("a user's controls file", () => {
+  it('keeps its own choice of shipped rules, and keys of its own', () => {
+    const framework = own('controls: [{id: CC6.1, title: t, owner: me, rules: [rbac.wild*]}]');
+    expect(framework.problems).toEqual([]);
+    expect(mapControls(framework, rulesWith('soc2:CC6.1')).map(({ codes }) => codes)).toEqual([
+      ['own.rule', 'rbac.wildcard'],
+    ]);
+  });
+
+  it('states kinds only for rules that state none', () => {
+    const { metadata } = withKinds(
+      own('controls: [{id: A, title: t}]\nevidenceFrom: {own.rule: [Job], pod.privileged: [Job]}'),
+      rulesWith(),
+    );
+    expect(['own.rule', 'pod.privileged'].map((code) => metadata.get(code)?.evidenceFrom)).toEqual([
+      ['Job'],
+      ['workloads'],
+    ]);
+  });
+
+  it('has each fault named with its line', () => {
+    const { problems } = own(
+      'controls:\n- {id: A, title: t, processes: [aprovals]}\n- {id: A, title: t, process: [records]}',
+    );
+    expect(problems.map(({ location, message }) => `${location?.line}: ${message}`)).toEqual([
+      '4: unknown process "aprovals": there are policy-checks, approvals, separation-of-duties, records',
+      '5: control "A" is listed twice',
+      '5: unknown key "process": did you mean "processes"?',
+    ]);
+    expect(() => own('controls:\n- {id: 1.1, title: t}')).toThrow(
+      expect.objectContaining({
+        problems: [
+          {
+            message: '"id" must be text; put a number in quotes',
+            location: expect.objectContaining({ line: 4 }),
+          },
+        ],
+      }),
+    );
   });
 });

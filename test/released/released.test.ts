@@ -24,6 +24,16 @@ describe('what the released version stored', () => {
     });
   });
 
+  it('verifies as an evidence pack', async () => {
+    const pack = join(import.meta.dirname, 'pack.tar.gz');
+    const later = { now: () => new Date('2026-12-26T00:00:00Z') };
+    expect(await countersign(['verify', 'report', pack, '--trust', at('trust.json')], later)).toEqual({
+      exit: 0,
+      out: `${pack}: 14 files, 2 records, everything holds\n`,
+      err: '',
+    });
+  });
+
   it('is decided again as it was', async () => {
     const replayed = await countersign(['replay', '--from', '2026-12-01', ...PROJECT], world);
     expect(replayed).toMatchObject({

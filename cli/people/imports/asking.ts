@@ -149,13 +149,13 @@ const MAX_TOKEN_BYTES = 4096;
  * Reads the token from the environment variable of that name, else from a file. No message quotes the content.
  * @throws {AttestError} TOKEN_UNREADABLE
  */
-function readForgeToken(name: string, io: Io): string {
+export function readForgeToken(name: string, io: Io): string {
   const variable = /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) ? io.env[name] : undefined;
   const token = (variable ?? fileText(name)).replace(/\r?\n$/, '');
   // Any other text could add a header of its own, or appear in an error.
   if (/^[!-~]+$/.test(token) && token.length <= MAX_TOKEN_BYTES) return token;
   throw new AttestError('TOKEN_UNREADABLE', `there is no token in ${JSON.stringify(name)}`, {
-    hint: 'it must hold one line: a token that may read the API of the project',
+    hint: 'it must hold one line without spaces: the token or the secret',
   });
 }
 

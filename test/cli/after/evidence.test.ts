@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // From a control to the proof, with nothing but what is in the pack.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { openLedger } from '../../../attest/index.ts';
@@ -56,7 +56,7 @@ describe('report evidence', () => {
     const out = join(folders.make(), 'pack.tar.gz');
     expect(await pack(out, '--framework', 'soc2')).toEqual({
       exit: 0,
-      out: `${out}: 3 records for 5 controls\n`,
+      out: `${out}: 3 records for 6 controls\n`,
       err: '',
     });
     const folder = unpack(out);
@@ -67,11 +67,15 @@ describe('report evidence', () => {
       title: expect.any(String),
       rules: [{ rule: 'rbac.wildcard', held: [idOf(0)], found: [idOf(1)] }],
     });
-    expect(index.controls[2]).toMatchObject({ id: 'CC6.8', rules: [] });
+    expect(index.controls[3]).toMatchObject({ id: 'CC6.8', rules: [] });
     expect(index.decisions[1]).toMatchObject({ id: idOf(1), verdict: 'deny', environment: 'production' });
     const report = readFileSync(join(folder, 'report.md'), 'utf8');
     expect(report).toContain('3 decisions, 2 allowed, 1 denied, 0 without an answer');
     expect(report).toContain('No rule of this control was evaluated: there is no evidence.');
+    const page = readFileSync(join(folder, 'index.html'), 'utf8');
+    const links = [...page.matchAll(/href="([^"#]+)"/g)].map(([, path = '']) => path);
+    expect(links).toContain(index.decisions[0].record);
+    expect(links.filter((path) => !existsSync(join(folder, path)))).toEqual([]);
     const argv = ['--trust', join(folder, 'trust.json'), '--at', '2026-11-24T11:01:00Z'];
     const record = join(folder, index.decisions[0].record);
     expect(await countersign(['verify', 'record', record, ...argv])).toMatchObject({ exit: 0 });
@@ -106,6 +110,9 @@ describe('report evidence', () => {
       err: `no  ${idOf(0)} does not hold\nno  ${idOf(1)} does not hold\n`,
     });
     expect(JSON.parse(readFileSync(join(unpack(out), 'index.json'), 'utf8')).failing.length).toBe(2);
+    expect(
+      readFileSync(join(unpack(out), 'controls.csv'), 'utf8').match(/,gap,2 records could not be verified,/g),
+    ).toHaveLength(6);
   });
 
   it('of nothing is no pass', async () => {

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sets the status of an external compliance control in GitLab: https://docs.gitlab.com/api/external_controls/
+
+import { createHmac, randomBytes } from 'node:crypto';
+import { AttestError } from '../error.ts';
+import { parseStrict } from '../json.ts';
+import { textAt } from '../members.ts';
+import type { HttpAnswer } from '../oci/http.ts';
+import { askOnce, type ForgeAccess, withRetries } from './client.ts';
+
+/** An external control in one project. Both are named by their numbers in GitLab. */
+export interface ExternalControl {
+  readonly project: string;
+  readonly id: string;
+  /** The shared secret of the control. It signs the request and is never sent. */
+  readonly secret: string;
+}
+
+const ADDRESS_HINT = 'check the network and the address of the API, which ends in /api/v4';
+
+const HINTS: Readonly<Record<number, string>> = {
+  401: 'check the shared secret of the control, and the clock of this machine',
+  403: 'the control must be an external one, and the project needs GitLab Ultimate',
+  404: 'check the numbers of the project and the control, and that the address ends in /api/v4',
+};
+
+/** Succeeds only if GitLab confirms the status. Rejects with {AttestError} FORGE_UNAVAILABLE | FORGE_REFUSED */
+export async function setControlStatus(
+  access: ForgeAccess,
+  { project, id, secret }: ExternalControl,
+  status: 'pass' | 'fail',
+): Promise<void> {
+  const url = new URL(
+    `${access.api.replace(/\/$/, '')}/projects/${project}/compliance_external_controls/${id}/status`,
+  );
+  // GitLab accepts each nonce once, so every attempt is signed anew.
+  const { answer, laterMs } = await withRetries(access, () => {
+    const timestamp = `${Math.floor(access.now().getTime() / 1000)}`;
+    const nonce = randomBytes(16).toString('hex');
+    const signed = `${timestamp}${nonce}${url.pathname}status=${status}`;
+    const headers = {
+      'content-type': 'application/json',
+      'x-gitlab-timestamp': timestamp,
+      'x-gitlab-nonce': nonce,
+      'x-gitlab-hmac-sha256': createHmac('sha256', secret).update(signed).digest('hex'),
+    };
+    return askOnce(url, access, {
+      method: 'PATCH',
+      headers,
+      body: Buffer.from(JSON.stringify({ status })),
+      hint: ADDRESS_HINT,
+    });
+  });
+  if (answer.status === 200 && textAt(parseStrict(answer.body)?.value, 'status') === status) return;
+  const message = `${JSON.stringify(url.host)} did not confirm the status of control ${id}: it answers ${answer.status}${reasonIn(answer)}`;
+  throw laterMs === undefined
+    ? new AttestError('FORGE_REFUSED', message, { hint: HINTS[answer.status] ?? ADDRESS_HINT })
+    : new AttestError('FORGE_UNAVAILABLE', message, { hint: 'try again later' });
+}
+
+const MAX_REASON = 200;
+
+function reasonIn({ body }: HttpAnswer): string {
+  const value = parseStrict(body)?.value;
+  const reason = textAt(value, 'message') ?? textAt(value, 'error');
+  return reason === undefined ? '' : ` ${JSON.stringify(reason.slice(0, MAX_REASON))}`;
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Assessment } from '../../../pages/controls/assessment.ts';
+import { csvLine } from '../../escape/csv.ts';
+
+const HEAD =
+  'framework,from,to,project,environment,control,title,status,reason,objects,denials,waivers,letThrough,rules,unusedRules,processes,notCovered';
+
+/** One line for each control in each environment. */
+export function controlsCsv({ framework, from, to, environments }: Assessment): string {
+  const lines = environments.flatMap(({ project = '', environment = '', controls }) =>
+    controls.map((control) => {
+      const codes = (isUsed: boolean): string =>
+        control.rules
+          .filter((rule) => rule.isUsed === isUsed)
+          .map(({ code }) => code)
+          .join(' ');
+      return csvLine([
+        ...[framework.name, from, to, project, environment],
+        ...[control.id, control.title, control.status, control.reason],
+        ...[control.judged, control.denials, control.waivers, control.letThrough].map(String),
+        codes(true),
+        codes(false),
+        control.processes.map(({ name }) => name).join(' '),
+        control.notCovered ?? '',
+      ]);
+    }),
+  );
+  return [HEAD, ...lines, ''].join('\r\n');
+}

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// The index of an evidence pack, which leads from controls to rules to decisions.
+
+import type { Recorded } from '../../ledger/recorded.ts';
+import { indexOf, isMeant } from '../population.ts';
+import type { KnownRules } from '../rules.ts';
+import type { MappedControl } from './mapping.ts';
+
+/** The evidence for one control. Decisions are named by their ids, in the order of the ledger. */
+export interface ControlEvidence {
+  readonly id: string;
+  readonly title: string;
+  readonly rules: readonly {
+    readonly rule: string;
+    /** Present if the rule acts only at admission. Then only admission decisions can show that it held. */
+    readonly actsAt?: 'admission';
+    /** The rule was evaluated and found nothing. */
+    readonly held: readonly string[];
+    /** The rule found something. The decision says what followed from it. */
+    readonly found: readonly string[];
+  }[];
+}
+
+/** One decision as the index lists it. */
+export const listed = (record: Recorded): object => {
+  const { id, time, phase, verdict, basis, scope, policies, requester } = record.decision;
+  return {
+    ...{ id, time, phase, verdict, basis, entry: indexOf(record), record: `records/${id}/record.json` },
+    ...(scope.environment === undefined ? {} : { environment: scope.environment }),
+    ...(requester === undefined ? {} : { requester }),
+    policies: policies.map(({ name, digest }) => ({ name, digest: digest.sha256 })),
+  };
+};
+
+/** Collects the decisions for each rule of each control. A control without evidence stays in the list. */
+export function evidenceFor(
+  controls: readonly MappedControl[],
+  records: readonly Recorded[],
+  actsAtAdmission: KnownRules['actsAtAdmission'],
+): readonly ControlEvidence[] {
+  const byRule = new Map<string, { held: string[]; found: string[]; actsAt?: 'admission' }>();
+  for (const { decision } of records) {
+    const { id, passed, findings, omittedFindings = [] } = decision;
+    const found = new Set([...findings, ...omittedFindings].map(({ rule }) => rule));
+    for (const rule of new Set([...Object.keys(passed), ...found])) {
+      const one = byRule.get(rule) ?? { held: [], found: [] };
+      byRule.set(rule, one);
+      const isLimited = actsAtAdmission(decision, rule);
+      if (isLimited) one.actsAt = 'admission';
+      if (found.has(rule)) one.found.push(id);
+      // Before admission, such a rule has nothing to check.
+      else if (isLimited && decision.phase !== 'admission') continue;
+      else if ((passed[rule] ?? 0) > 0) one.held.push(id);
+    }
+  }
+  const rules = [...byRule].sort(([a], [b]) => (a < b ? -1 : 1));
+  return controls.map(({ id, title, codes, alsoList }) => ({
+    id,
+    title,
+    rules: rules
+      .filter(([rule]) => codes.includes(rule) || alsoList.some((pattern) => isMeant(pattern, rule)))
+      .map(([rule, said]) => ({ rule, ...said })),
+  }));
+}

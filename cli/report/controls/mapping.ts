@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Joins the controls of a framework with the rules that name them. Every report takes its mapping from here.
+
+import { isMeant } from '../population.ts';
+import type { KnownRules } from '../rules.ts';
+import type { Control, Framework } from './framework.ts';
+
+/** A control with the codes of all rules that give evidence for it, in order. */
+export interface MappedControl extends Control {
+  readonly codes: readonly string[];
+}
+
+/** The controls of the file, and then those from the rest of the framework that a rule names. */
+export function mapControls(
+  framework: Framework,
+  rules: Pick<KnownRules, 'codes' | 'metadata' | 'shipped'>,
+): readonly MappedControl[] {
+  const codes = [...rules.codes].sort();
+  const named = new Map(
+    codes.map((code) => [code, idsIn(framework, rules.metadata.get(code)?.controls ?? [])]),
+  );
+  const further = [...new Set([...named.values()].flat())]
+    .filter((id) => !isListed(framework, id) && isKnown(framework, id))
+    .sort()
+    .map(furtherControl);
+  return [...framework.controls, ...further].map((control) => ({
+    ...control,
+    codes: codes.filter((code) => {
+      if (control.rules.some((pattern) => isMeant(pattern, code))) return true;
+      // A user's copy of a shipped framework keeps its own choice of shipped rules.
+      if (control.rules.length > 0 && rules.shipped.has(code)) return false;
+      return named.get(code)?.includes(control.id);
+    }),
+  }));
+}
+
+/** Adds the kinds that a controls file states to the rules that state none. */
+export function withKinds({ evidenceFrom }: Framework, rules: KnownRules): KnownRules {
+  const metadata = new Map(rules.metadata);
+  for (const [code, kinds] of evidenceFrom)
+    metadata.set(code, { title: code, controls: [], evidenceFrom: kinds, ...metadata.get(code) });
+  return { ...rules, metadata };
+}
+
+const furtherControl = (id: string): Control => ({
+  id,
+  title: 'a control that your own rules name',
+  rules: [],
+  alsoList: [],
+  processes: [],
+  notCovered: 'everything that these rules do not check',
+});
+
+/** The ids of this framework among the controls of a rule. */
+export const idsIn = ({ prefix, name }: Framework, controls: readonly string[]): readonly string[] =>
+  controls.flatMap((control) => {
+    const start = [`${prefix}:`, `${name}:`].find((one) => control.startsWith(one));
+    return start === undefined ? [] : [control.slice(start.length)];
+  });
+
+const isListed = ({ controls }: Framework, id: string): boolean => controls.some((one) => one.id === id);
+
+/** Whether the framework has a control, either in its list or in the part that is not covered. */
+export const isKnown = (framework: Framework, id: string): boolean =>
+  isListed(framework, id) || framework.notCovered.some(({ ids }) => ids.some((range) => isWithin(range, id)));
+
+/** Whether a range such as `AC-{1..25}` has an id. Parts of a control count too: `AC-6(1)`, `AC-6.1`. */
+function isWithin(range: string, id: string): boolean {
+  const [, start = range, first, last] = /^(.*)\{(\d+)\.\.(\d+)\}$/.exec(range) ?? [];
+  if (first === undefined || !id.startsWith(start)) return id === range;
+  const number = Number(/^([1-9]\d*)(?:\.\w+|\(\w+\))*$/.exec(id.slice(start.length))?.[1]);
+  return number >= Number(first) && number <= Number(last);
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// The processes that records give evidence for. A new process is a new row of PROCESSES.
+
+import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
+import { plural } from '../../../pages/report/words.ts';
+import { isStopped } from './observed.ts';
+
+type Test = (decision: DecisionPredicate) => boolean;
+
+interface Process {
+  /** The name of the changes that must follow the process, and what each of them must have. */
+  readonly words: readonly [change: string, requirement: string];
+  readonly concerns: Test;
+  readonly isFollowed: Test;
+  /** Whether this process stopped a denied change. */
+  readonly isCause: Test;
+}
+
+const isChange: Test = ({ phase }) => phase !== 'audit';
+/** Only the records of pipelines name approvals. */
+const isPipeline: Test = ({ phase }) => phase === 'check';
+
+const fails =
+  (code: string): Test =>
+  ({ findings }) =>
+    findings.some(({ rule, result }) => rule === code && result === 'fail');
+
+const isApproved: Test = ({ approvalRule: { required, got } = { required: [], got: [], excluded: [] } }) =>
+  required.some(({ count }) => count > 0) &&
+  required.every(({ role, count }) => got.filter((one) => one.role === role).length >= count);
+
+const PROCESSES = new Map<string, Process>([
+  [
+    'policy-checks',
+    {
+      words: ['allowed change', 'a passed policy check'],
+      concerns: isChange,
+      isFollowed: ({ verdict, basis, passed, findings }) =>
+        verdict === 'allow' &&
+        basis !== 'break-glass' &&
+        (Object.values(passed).some((count) => count > 0) ||
+          findings.some(({ rule }) => Object.hasOwn(passed, rule))),
+      isCause: () => true,
+    },
+  ],
+  [
+    'approvals',
+    {
+      words: ['allowed pipeline change', 'full approval'],
+      concerns: isPipeline,
+      isFollowed: isApproved,
+      isCause: fails('approval.missing'),
+    },
+  ],
+  [
+    'separation-of-duties',
+    {
+      words: ['allowed pipeline change', 'a verified requester and a different approver'],
+      concerns: isPipeline,
+      isFollowed: ({ requester, approvalRule }) =>
+        requester?.trust === 'verified' &&
+        (approvalRule?.got ?? []).some(({ person }) => person !== requester.id),
+      isCause: (decision) =>
+        fails('approval.requester')(decision) ||
+        (fails('approval.missing')(decision) &&
+          (decision.approvalRule?.excluded ?? []).some(({ why }) => why === 'requester' || why === 'author')),
+    },
+  ],
+  [
+    'records',
+    {
+      words: ['allowed change', 'a signed record in the ledger'],
+      concerns: isChange,
+      // Only verified records arrive here. An invalid record makes every control a gap.
+      isFollowed: () => true,
+      isCause: () => false,
+    },
+  ],
+]);
+
+export const PROCESS_NAMES: readonly string[] = [...PROCESSES.keys()];
+
+/** The evidence for one process. */
+export interface ProcessEvidence {
+  readonly name: string;
+  readonly isShown: boolean;
+  readonly reason: string;
+  readonly concerned: readonly DecisionPredicate[];
+  readonly denied: readonly DecisionPredicate[];
+  /** Changes that went through without the process. */
+  readonly missed: readonly DecisionPredicate[];
+}
+
+/** A process is shown if at least one change went through, and every such change followed the process. */
+export function assessProcess(name: string, decisions: readonly DecisionPredicate[]): ProcessEvidence {
+  const known = PROCESSES.get(name);
+  if (known === undefined)
+    return {
+      name,
+      isShown: false,
+      reason: `unknown process ${JSON.stringify(name)}`,
+      concerned: [],
+      denied: [],
+      missed: [],
+    };
+  const [change, requirement] = known.words;
+  const concerned = decisions.filter(known.concerns);
+  const allowed = concerned.filter((decision) => !isStopped(decision));
+  const missed = allowed.filter((decision) => !known.isFollowed(decision));
+  const share = `${(allowed.length - missed.length).toLocaleString('en-US')} of ${plural(allowed.length, change)}`;
+  return {
+    name,
+    isShown: allowed.length > 0 && missed.length === 0,
+    reason: allowed.length === 0 ? `no ${change} was recorded` : `${share} had ${requirement}`,
+    concerned,
+    denied: concerned.filter(isStopped).filter(known.isCause),
+    missed,
+  };
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the Projects of a report, and the ledger of each.
+
+import { basename, resolve } from 'node:path';
+import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
+import { locateLedger } from '../../../project/ledger/place.ts';
+import { findProject, stateOf } from '../../../project/project.ts';
+import type { Args } from '../../args.ts';
+import { UsageError } from '../../exit.ts';
+import { ledgerPlace } from '../../ledger/place.ts';
+import type { ProjectQuestion } from './assess.ts';
+
+type ReportedProject = Pick<ProjectQuestion, 'found' | 'place' | 'project'>;
+
+/** The Project of `--project`, or of the working folder. A Project is named after its folder. */
+export function oneProject(args: Args, reader: YamlReader): ReportedProject {
+  const found = findProject(args.text('project'), reader);
+  return { found, place: ledgerPlace(args, found), project: found && basename(found.directory) };
+}
+
+/** @throws {UsageError} if Projects share a ledger, because the records of one would count as evidence for the other */
+export function allProjects(args: Args, reader: YamlReader): readonly ReportedProject[] {
+  const files = args.list('project');
+  if (files.length < 2) return [oneProject(args, reader)];
+  const all = files.flatMap((file) => findProject(file, reader) ?? []);
+  const isDistinct = new Set(all.map(({ directory }) => basename(directory))).size === all.length;
+  const projects = all.map((found, index) => ({
+    found,
+    place: locateLedger(
+      { state: resolve(found.directory, stateOf(undefined, found)), url: undefined },
+      found,
+    ),
+    project: isDistinct ? basename(found.directory) : files[index],
+  }));
+  const ledgers = new Set(projects.map(({ place }) => place.url ?? place.state));
+  if (ledgers.size === projects.length && !args.has('state') && !args.has('ledger')) return projects;
+  throw new UsageError(
+    'each of several Projects must have a ledger of its own',
+    'leave out --state and --ledger, or report on one Project at a time and choose its environments with --env',
+  );
+}

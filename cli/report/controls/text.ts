@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Assessment, EnvironmentAssessment } from '../../../pages/controls/assessment.ts';
+import { environmentName, periodOf, tallyOf, UNRECORDED } from '../../../pages/controls/words.ts';
+import { plural } from '../../../pages/report/words.ts';
+import { oneLine } from '../../escape/log.ts';
+
+/** The status of all controls for a terminal: one table for each environment. */
+export function controlsText(assessment: Assessment): string {
+  const { framework, environments } = assessment;
+  const parts = environments.flatMap(({ controls }) =>
+    controls.flatMap(({ id, notCovered }) => (notCovered === undefined ? [] : [`${id}: ${notCovered}`])),
+  );
+  const limits = [...new Set(parts), ...framework.notCovered.map(({ title }) => title), UNRECORDED];
+  return [
+    `${oneLine(framework.title)}: ${periodOf(assessment)}`,
+    ...environments.flatMap(environmentLines),
+    '',
+    'not covered by this report:',
+    ...limits.map((limit) => `  - ${oneLine(limit)}`),
+    '',
+  ].join('\n');
+}
+
+const COLUMNS = ['objects', 'denials', 'waivers'];
+
+function environmentLines(environment: EnvironmentAssessment): readonly string[] {
+  const { controls, decisions } = environment;
+  const width = Math.max('control'.length, ...controls.map(({ id }) => oneLine(id).length));
+  const row = (status: string, id: string, figures: readonly (string | number)[], text: string): string =>
+    [
+      '',
+      status.padEnd(14),
+      oneLine(id).padEnd(width),
+      ...figures.map((one) => `${one}`.padStart(7)),
+      oneLine(text),
+    ]
+      .join('  ')
+      .trimEnd();
+  return [
+    '',
+    `${oneLine(environmentName(environment))}: ${tallyOf(controls)}, from ${plural(decisions, 'decision')}`,
+    row('status', 'control', COLUMNS, ''),
+    ...controls.flatMap(({ id, title, status, reason, judged, denials, waivers, causes: [cause] }) => [
+      row(status, id, [judged, denials, waivers], title),
+      `${' '.repeat(20)}${oneLine(reason)}${cause === undefined ? '' : ` (first: ${oneLine(cause)})`}`,
+    ]),
+  ];
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import { EngineError } from '../../../engine/index.ts';
+import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
+import {
+  type Assessment,
+  type EnvironmentAssessment,
+  resultsOf,
+  statusOfAll,
+} from '../../../pages/controls/assessment.ts';
+import { controlsPage } from '../../../pages/controls/report.ts';
+import { writeAnswer } from '../../../project/files/whole.ts';
+import { findInstallation } from '../../../project/installation.ts';
+import type { Args, Verb } from '../../args.ts';
+import { type ExitCode, UsageError } from '../../exit.ts';
+import { LEDGER_FLAGS } from '../../flags/ledger.ts';
+import type { Io } from '../../io.ts';
+import { type Span, spanOf } from '../../ledger/recorded.ts';
+import { ASSESS_FLAGS, assessProject, type ProjectQuestion } from './assess.ts';
+import { controlsCsv } from './csv.ts';
+import { readFramework, shippedFrameworks } from './framework.ts';
+import { GITLAB_FLAGS, pushStatus, pushTargets } from './gitlab.ts';
+import { controlsOscal } from './oscal.ts';
+import { allProjects } from './projects.ts';
+import { controlsText } from './text.ts';
+
+type Writer = (assessment: Assessment, now: Date) => string;
+
+const FORMATS = new Map<string, Writer>([
+  ['text', controlsText],
+  ['html', controlsPage],
+  ['csv', controlsCsv],
+  ['oscal', controlsOscal],
+]);
+
+const DEFAULT_DAYS = 90;
+const DAY_MS = 86_400_000;
+
+export const reportControls: Verb = {
+  name: 'report controls',
+  summary: 'Shows which controls of a framework the signed records cover, by Project and environment.',
+  positionals: '',
+  details:
+    'Each control is covered, a gap, or not applicable.\nExit code: 0 no gap; 1 a gap, or nothing is covered; 3 nothing to report on; 4 an unknown rule or control; 5 the ledger or GitLab failed.',
+  flags: {
+    ...ASSESS_FLAGS,
+    from: { value: 'DATE', help: `include decisions from this time on (default ${DEFAULT_DAYS} days ago)` },
+    to: { value: 'DATE', needs: ['from'], help: 'include decisions before this time (default now)' },
+    format: {
+      value: 'FORMAT[=FILE]',
+      multiple: true,
+      help: 'text (default), html, csv or oscal; with =FILE it is written to that file',
+    },
+    ...LEDGER_FLAGS,
+    project: {
+      value: 'FILE',
+      multiple: true,
+      help: 'the Projects, each with its own ledger (default countersign.yaml in this folder, if there is one)',
+    },
+    ...GITLAB_FLAGS,
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const installation = findInstallation();
+  const asked = args.text('framework');
+  if (args.positionals.length > 0 || asked === undefined)
+    throw new UsageError(
+      'name one framework with --framework',
+      `use one of ${shippedFrameworks(installation.policies).join(', ')}, or the path of your own file`,
+    );
+  const outputs = outputsOf(args);
+  const span = args.has('from') ? spanOf(args, io) : recentSpan(io.now());
+  const reader = openYamlReader(installation.toolchain);
+  const framework = readFramework(asked, installation.policies, reader);
+  const targets = pushTargets(args, io, framework);
+  const assessment = await assess({ args, io, installation, reader, framework, span }).catch(
+    async (error: unknown) => {
+      // Otherwise GitLab would keep showing an earlier pass.
+      if (!(error instanceof UsageError)) await pushStatus(targets, [], io);
+      throw error;
+    },
+  );
+  const results = resultsOf(assessment);
+  const [refusal] = await pushStatus(targets, results, io);
+  for (const { write, file } of outputs) {
+    const text = write(assessment, io.now());
+    if (file === undefined) io.out(text);
+    else writeAnswer(file, Buffer.from(text));
+  }
+  if (refusal !== undefined) throw refusal;
+  return statusOfAll(results) === 'covered' ? 0 : 1;
+}
+
+const recentSpan = (now: Date): Span => ({
+  from: new Date(now.getTime() - DEFAULT_DAYS * DAY_MS),
+  to: new Date(now.getTime() + 1),
+});
+
+async function assess(question: Omit<ProjectQuestion, 'found' | 'place' | 'project'>): Promise<Assessment> {
+  const { args, reader, framework, span } = question;
+  const environments: EnvironmentAssessment[] = [];
+  for (const project of allProjects(args, reader)) {
+    const { problems, environments: own } = await assessProject({ ...question, ...project });
+    if (problems.length > 0)
+      throw new EngineError('POLICY_METADATA', 'the mapping of rules to controls has faults', {
+        problems,
+        hint: 'correct the name; docs/controls.md shows how rules name controls',
+      });
+    environments.push(...own);
+  }
+  return { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
+}
+
+/** Standard output gets the text, unless another format is given without a file. */
+function outputsOf(args: Args): readonly { readonly write: Writer; readonly file: string | undefined }[] {
+  const outputs = args.list('format').map((text) => {
+    const [, name = '', file] = /^([^=]+)(?:=(.+))?$/.exec(text) ?? [];
+    const write = FORMATS.get(name);
+    if (write !== undefined) return { write, file };
+    throw new UsageError(
+      `unknown format ${JSON.stringify(text)}`,
+      `use ${[...FORMATS.keys()].join(', ')}, or FORMAT=FILE`,
+    );
+  });
+  const files = new Set(outputs.map(({ file }) => file));
+  if (files.size < outputs.length)
+    throw new UsageError(
+      'two formats would be written to the same place',
+      'give each format its own file: --format html=controls.html',
+    );
+  return files.has(undefined) ? outputs : [...outputs, { write: controlsText, file: undefined }];
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// The status of the controls of a framework, as every format shows it.
+
+export type ControlStatus = 'covered' | 'gap' | 'not applicable';
+
+/** The figures behind a status. An object counts once for each decision that judged it. */
+export interface Figures {
+  /** Objects of the kinds that the rules are about. */
+  readonly judged: number;
+  /** Changes that were stopped. */
+  readonly denials: number;
+  /** Findings that a signed waiver covered. */
+  readonly waivers: number;
+  /** Findings, or changes that missed a process, that were neither stopped nor waived. */
+  readonly letThrough: number;
+}
+
+export interface RuleAssessment extends Figures {
+  readonly code: string;
+  readonly title: string;
+  /** Whether any decision used the rule. */
+  readonly isUsed: boolean;
+}
+
+export interface ControlAssessment extends Figures {
+  readonly id: string;
+  readonly title: string;
+  readonly status: ControlStatus;
+  readonly reason: string;
+  readonly notCovered: string | undefined;
+  readonly rules: readonly RuleAssessment[];
+  readonly processes: readonly {
+    readonly name: string;
+    readonly isShown: boolean;
+    readonly reason: string;
+  }[];
+  /** The ids of the first decisions that caused a gap. */
+  readonly causes: readonly string[];
+}
+
+/** One environment of one Project. */
+export interface EnvironmentAssessment {
+  readonly project: string | undefined;
+  readonly environment: string | undefined;
+  readonly decisions: number;
+  readonly controls: readonly ControlAssessment[];
+}
+
+/** Times are RFC 3339 in UTC, and `to` is not included. */
+export interface Assessment {
+  readonly framework: {
+    readonly name: string;
+    readonly title: string;
+    readonly notCovered: readonly { readonly title: string }[];
+  };
+  readonly from: string;
+  readonly to: string;
+  readonly environments: readonly EnvironmentAssessment[];
+}
+
+/** The status of several results together. One gap makes a gap, and so does an empty list. */
+export function statusOfAll(results: readonly { readonly status: ControlStatus }[]): ControlStatus {
+  if (results.length === 0 || results.some(({ status }) => status === 'gap')) return 'gap';
+  return results.some(({ status }) => status === 'covered') ? 'covered' : 'not applicable';
+}
+
+/** The results of all controls in all environments. */
+export const resultsOf = ({ environments }: Assessment): readonly ControlAssessment[] =>
+  environments.flatMap(({ controls }) => controls);

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// The controls of one environment, each with its figures, rules and processes.
+
+import { type Html, html, type Part } from '../html.ts';
+import { mark } from '../marks.ts';
+import { facts, fold, section } from '../page.ts';
+import { capitalised, plural } from '../report/words.ts';
+import type { ControlAssessment, ControlStatus, EnvironmentAssessment, Figures } from './assessment.ts';
+import { columns, table } from './table.ts';
+import { environmentName, tallyOf } from './words.ts';
+
+const MARKS = { covered: 'allow', gap: 'deny', 'not applicable': 'error' } as const;
+
+export const statusMark = (status: ControlStatus): Html => mark(MARKS[status], status);
+
+/** Shows the id of a decision. An evidence pack links to the record. */
+export type ShowDecision = (id: string) => Html;
+
+export const anchorOf = (environment: number, control: number): string => `control-${environment}-${control}`;
+
+export function environmentSection(
+  environment: EnvironmentAssessment,
+  index: number,
+  show: ShowDecision,
+): Html {
+  const { controls, decisions } = environment;
+  const folds = controls.map((control, place) =>
+    fold(
+      html`<span><b>${control.id}</b> ${capitalised(control.title)}<small>${capitalised(control.reason)}</small></span><span class="num">${figuresLine(control)}</span>${statusMark(control.status)}`,
+      html`<div class="inside" id="${anchorOf(index, place)}">${rulesTable(control)}${details(control, show)}</div>`,
+    ),
+  );
+  return section(
+    environmentName(environment),
+    `${tallyOf(controls)}, from ${plural(decisions, 'decision')}.`,
+    html`<div class="folds controls">${folds}</div>`,
+  );
+}
+
+const figuresLine = ({ judged, denials, waivers }: Figures): string =>
+  [
+    plural(judged, 'object'),
+    ...(denials > 0 ? [plural(denials, 'denial')] : []),
+    ...(waivers > 0 ? [plural(waivers, 'waiver')] : []),
+  ].join(', ');
+
+const FIGURES = ['Objects', 'Denials', 'Waivers', 'Let through'];
+
+function rulesTable({ id, rules }: ControlAssessment): Part {
+  const rows = rules
+    .filter(({ isUsed }) => isUsed)
+    .map(({ code, title, judged, denials, waivers, letThrough }) => [
+      html`<th scope="row">${title}<code>${code}</code></th>`,
+      [judged, denials, waivers, letThrough].map(
+        (count) =>
+          html`<td class="num">${count === 0 ? 0 : html`<b>${count.toLocaleString('en-US')}</b>`}</td>`,
+      ),
+    ]);
+  const head = [columns(['Rule']), FIGURES.map((name) => html`<th scope="col" class="num">${name}</th>`)];
+  return rows.length === 0 ? undefined : table(`Rules of ${id}`, head, rows);
+}
+
+function details({ rules, processes, causes, notCovered }: ControlAssessment, show: ShowDecision): Part {
+  const lists: readonly (readonly [string, readonly Part[]])[] = [
+    [
+      'Processes',
+      processes.map(({ isShown, reason }) => mark(isShown ? 'allow' : 'deny', capitalised(reason))),
+    ],
+    ['First decisions with the gap', causes.map(show)],
+    ['Needs other evidence', notCovered === undefined ? [] : [capitalised(notCovered)]],
+    [
+      'Rules not in use',
+      rules.filter(({ isUsed }) => !isUsed).map(({ code, title }) => html`${title} <code>${code}</code>`),
+    ],
+  ];
+  return facts(
+    lists
+      .filter(([, items]) => items.length > 0)
+      .map(([term, items]) => [term, html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`]),
+  );
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import { hash } from 'node:crypto';
+import type { MappedControl } from '../../../cli/report/controls/mapping.ts';
+import { countKinds } from '../../../cli/report/controls/observed.ts';
+import { assessControl } from '../../../cli/report/controls/status.ts';
+import type { RuleMetadata } from '../../../cli/report/rules.ts';
+import { writeListing } from '../../../engine/record/listing.ts';
+import { readDecision } from '../../../engine/record/predicate.ts';
+import type { ControlAssessment } from '../../../pages/controls/assessment.ts';
+import { hex, statementWith } from '../../engine/record/fixture.ts';
+
+const about = (...evidenceFrom: string[]): RuleMetadata => ({ title: 't', controls: [], evidenceFrom });
+const FACTS = {
+  metadata: new Map([
+    ['pod.privileged', about('workloads')],
+    ['pod.other', about('workloads')],
+    ['net.tls', about('Ingress')],
+    ['own.who', about('*')],
+  ]),
+  actsAtAdmission: (_decision: unknown, code: string) => code === 'own.who',
+};
+
+/** The members of a decision about one object of each of these kinds. */
+export function ofKinds(...kinds: string[]): object {
+  const objects = kinds.map((kind) => ({
+    id: `/${kind}/shop/web`,
+    apiVersion: 'v1',
+    digest: { sha256: hex('7') },
+  }));
+  return {
+    set: { objects, digest: { sha256: hash('sha256', writeListing({ objects })) } },
+    evaluated: { objects: kinds.length, rules: 1 },
+  };
+}
+
+/** Assesses a control of `pod.privileged`. Each decision is an allow of one Pod, with these changes. */
+export function assessed(
+  control: Partial<MappedControl>,
+  decisions: readonly object[],
+  invalid: readonly string[] = [],
+): ControlAssessment {
+  const verified = decisions.map((changes) =>
+    countKinds({ decision: readDecision(statementWith(changes)), lists: () => undefined }),
+  );
+  const plain = { id: 'A', title: 't', rules: [], alsoList: [], processes: [], notCovered: undefined };
+  return assessControl({ ...plain, codes: ['pod.privileged'], ...control }, { verified, invalid }, FACTS);
+}

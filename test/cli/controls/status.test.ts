@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+import { describe, expect, it } from '@jest/globals';
+import type { ControlAssessment } from '../../../pages/controls/assessment.ts';
+import { hex } from '../../engine/record/fixture.ts';
+import { assessed, ofKinds } from './fixture.ts';
+
+const rule = 'pod.privileged';
+const found = (result: string, more: object = {}): object => ({
+  passed: { [rule]: 0 },
+  findings: [{ rule, result, severity: 'high', object: '/Pod/shop/web', controls: [], ...more }],
+});
+const DENIED = { ...found('fail'), verdict: 'deny' };
+const WAIVED = found('skip', { waiver: hex('a') });
+const said = ({ status, reason }: ControlAssessment): string => `${status}: ${reason}`;
+
+const COVERED = 'covered: 1 of 1 rule judged objects, and no finding went through without a waiver';
+const THROUGH = `gap: 1 finding went through without a waiver: ${rule}`;
+const NOTHING = 'gap: nothing was allowed or denied in this period';
+const UNPROVED = `gap: no object passed, and these rules stopped nothing: ${rule}`;
+const UNCHECKED = 'gap: 1 change went through without the rules of this control';
+
+describe('a control with rules', () => {
+  it.each<[string, object[], string]>([
+    ['an object passed', [{}], COVERED],
+    ['a violation was denied', [DENIED], COVERED],
+    ['one object passed and one was waived', [{}, WAIVED], COVERED],
+    ['a custom kind with an image passed', [{ ...ofKinds('Rollout'), images: [{ ref: 'a' }] }], COVERED],
+    ['there is no decision', [], NOTHING],
+    ['the only decision is an error', [{ verdict: 'error' }], NOTHING],
+    ['every object was waived', [WAIVED], UNPROVED],
+    [
+      'only a ConfigMap passed beside a waived Pod',
+      [{ ...WAIVED, ...ofKinds('ConfigMap', 'Pod'), passed: { [rule]: 1 } }],
+      UNPROVED,
+    ],
+    [
+      'the rule only warned in a change that another rule denied',
+      [{ ...found('warn'), verdict: 'deny' }],
+      UNPROVED,
+    ],
+    ['a violation only warned', [{}, found('warn')], THROUGH],
+    ['a violation was skipped', [{}, found('skip')], THROUGH],
+    ['break-glass allowed a violation', [{}, found('warn', { waiver: hex('a') })], THROUGH],
+    ['a denial was not enforced', [{}, { ...DENIED, enforced: false }], THROUGH],
+    ['an audit found a violation', [{}, { ...DENIED, phase: 'audit' }], THROUGH],
+    [
+      'the record only counts a violation',
+      [{}, { omittedFindings: [{ rule, result: 'skip', count: 1 }] }],
+      THROUGH,
+    ],
+    ['the rule was removed within the period', [{}, { passed: { other: 1 } }], UNCHECKED],
+    ['the rule was loaded but did not run', [{ passed: { [rule]: 0 } }], UNCHECKED],
+    ['the rule was never used', [{ passed: { other: 1 } }], `gap: rules not in use: ${rule}`],
+    [
+      'only a ConfigMap passed',
+      [ofKinds('ConfigMap')],
+      'not applicable: no decision had an object that the rules are about',
+    ],
+  ])('has the right status if %s', (_title, decisions, expected) => {
+    expect(said(assessed({}, decisions))).toBe(expected);
+  });
+
+  it('is a gap if any record is invalid', () => {
+    expect(assessed({}, [{}], ['x'])).toMatchObject({
+      status: 'gap',
+      reason: '1 record could not be verified',
+      causes: ['x'],
+    });
+  });
+
+  it('is a gap if only an unused rule is about the objects', () => {
+    expect(said(assessed({ codes: ['net.tls', rule] }, [ofKinds('Ingress')]))).toBe(
+      'gap: rules not in use: net.tls',
+    );
+  });
+
+  it('is a gap without rules', () => {
+    expect(said(assessed({ codes: [] }, [{}]))).toBe('gap: no known rule gives evidence for this control');
+  });
+
+  it('takes no pass as proof from a rule that states no kinds', () => {
+    expect(said(assessed({ codes: ['own.any'] }, [{ passed: { 'own.any': 1 } }]))).toBe(
+      'gap: rules need evidence_from to say which objects they are about: own.any',
+    );
+  });
+
+  it('counts a rule about requests only at admission', () => {
+    const statusAt = (phase: string): string =>
+      assessed({ codes: ['own.who'] }, [{ phase, passed: { 'own.who': 1 } }]).status;
+    expect(['check', 'admission'].map(statusAt)).toEqual(['gap', 'covered']);
+  });
+
+  it('counts an object once, however many rules judged it', () => {
+    const both = { ...ofKinds('ConfigMap', 'Job', 'Pod'), passed: { [rule]: 3, 'pod.other': 3 } };
+    const { judged, denials, waivers, letThrough } = assessed({ codes: ['pod.other', rule] }, [
+      both,
+      DENIED,
+      WAIVED,
+    ]);
+    expect({ judged, denials, waivers, letThrough }).toEqual({
+      judged: 4,
+      denials: 1,
+      waivers: 1,
+      letThrough: 0,
+    });
+  });
+});
+
+const approved = (count: number, id = 'alice', trust = 'verified'): object => ({
+  requester: { id, how: 'key', trust },
+  approvalRule: {
+    required: [{ role: 'ops', count }],
+    got: [{ digest: { sha256: hex('b') }, person: 'bob', role: 'ops' }],
+    excluded: [],
+  },
+});
+
+describe('a control with a process', () => {
+  it.each<[string, string, string, object[]]>([
+    ['approvals', 'covered', 'every allowed change has them', [approved(1), DENIED]],
+    ['approvals', 'gap', 'one change required none', [approved(1), {}]],
+    ['approvals', 'gap', 'a change has too few', [approved(2)]],
+    ['approvals', 'gap', 'there are only admissions', [{ phase: 'admission' }]],
+    ['separation-of-duties', 'covered', 'another person approved', [approved(1)]],
+    ['separation-of-duties', 'gap', 'the requester approved', [approved(1, 'bob')]],
+    ['separation-of-duties', 'gap', 'the requester is only claimed', [approved(1, 'alice', 'asserted')]],
+    ['policy-checks', 'covered', 'rules allowed every change', [{}]],
+    ['policy-checks', 'gap', 'break-glass was used', [{}, { basis: 'break-glass' }]],
+    ['policy-checks', 'gap', 'a change met no rule', [{}, { passed: {} }]],
+    ['policy-checks', 'gap', 'no rule ran on a change', [{ passed: { [rule]: 0 } }]],
+    ['records', 'covered', 'a change was recorded', [{}]],
+    ['records', 'gap', 'there are only audits', [{ phase: 'audit' }]],
+    ['aprovals', 'gap', 'it is unknown', [approved(1)]],
+  ])('%s: %s if %s', (name, status, _title, decisions) => {
+    expect(assessed({ codes: [], processes: [name] }, decisions).status).toBe(status);
+  });
+
+  it('needs its rules too, and its rules cannot replace the process', () => {
+    expect(assessed({ processes: ['approvals'] }, [{}]).status).toBe('gap');
+    expect(assessed({ processes: ['records'] }, [{ passed: { other: 1 } }]).status).toBe('gap');
+  });
+});
