@@ -19,10 +19,13 @@ rules:
   - pod.privilege-escalation
   - pod.privileged
   - pod.proc-mount
+  - pod.projected-token
   - pod.runtime-socket
   - pod.seccomp-unconfined
   - pod.selinux
+  - pod.share-process-namespace
   - pod.sysctls
+  - pod.volume-drivers
   - rbac.admission
   - rbac.cluster-admin
   - rbac.escalation

@@ -10,6 +10,7 @@ rules:
   - network.ingress-tls
   - network.load-balancer
   - network.mesh-mtls
+  - network.namespace-policy
   - network.node-port
   - network.open-policy
   - network.wildcard-host

@@ -7,12 +7,12 @@ rules:
   - images.digest
   - pod.capabilities
   - pod.default-namespace
-  - pod.projected-token
   - pod.read-only-root
   - pod.resource-limits
+  - pod.root-default
   - pod.seccomp-profile
   - pod.service-account-token
-  - pod.share-process-namespace
+  - pod.user-namespace-proc
   - pod.volume-types
   - rbac.default-account
   - rbac.definitions

@@ -55,6 +55,19 @@ export const SUITES: readonly Suite[] = [
     minutes: 6,
   },
   {
+    name: "Kubernetes' Pod Security admission agrees",
+    command: npm('test:pod-security'),
+    about: [
+      'policies/rules/pod',
+      'policies/lib',
+      'policies/packs',
+      'test/pod_security',
+      'test/cluster/cmd/pod-security',
+      ...BUILDS,
+    ],
+    minutes: 3,
+  },
+  {
     name: 'pre-commit',
     command: npm('test:pre-commit'),
     about: ['.pre-commit-hooks.yaml', 'cli/init/ci', 'cli/launcher.cjs', 'test/pre_commit'],

@@ -3,7 +3,7 @@
 // fails leaves no decision, and blocks an ordinary object.
 import { join, resolve } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { parse } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { compilePolicy, loadPolicy, readRegoSources, withoutTests } from '../../engine/policy/index.ts';
 import { openRegoBuiltins, openRegoToolchain } from '../../engine/toolchain/index.ts';
 import { readRulePage, shippedCodes } from '../../project/policies/pages.ts';
@@ -48,12 +48,16 @@ it('no rule fails on a member that is null', async () => {
     ...(readRulePage(policies, code)?.markdown ?? '').matchAll(/```yaml\n(apiVersion:[\s\S]*?)```/g),
   ]);
   const failed = new Set<string>();
-  for (const [, text = ''] of examples) {
-    const object: unknown = parse(text);
+  const sets = examples.map(([, text = '']) => parseAllDocuments(text).map((one): unknown => one.toJS()));
+  for (const { object, set } of sets.flatMap((set) => set.map((object) => ({ object, set })))) {
     for (const path of membersOf(object).filter(([first]) => first !== 'apiVersion')) {
       const input = { object: withNull(object, path), images: [], phase: 'check', context: {} };
       const moment = { time: new Date(0), isStrict: true };
-      const { failures } = policy.evaluate('native', Buffer.from(JSON.stringify(input)), moment);
+      const objects = set.map((one) => (one === object ? input.object : one));
+      const bytes = Buffer.from(JSON.stringify({ ...input, objects }));
+      const failures = (['native', 'set'] as const).flatMap(
+        (style) => policy.evaluate(style, bytes, moment).failures,
+      );
       for (const { message, location } of failures)
         failed.add(`${location?.file}:${location?.line}: ${message} (${path.join('/')})`);
     }

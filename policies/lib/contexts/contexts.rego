@@ -22,10 +22,9 @@ all contains {"owner": sprintf("container %q", [entry.name]), "path": sprintf("%
 # The annotations of each pod, by their paths. Older versions of Kubernetes read security settings from them.
 annotations[path] := found if {
 	some spec_path, _ in pods.specs
-	metadata := concat("", [trim_suffix(spec_path, "/spec"), "/metadata"])
-	path := concat("", [metadata, "/annotations"])
 	found := _metadata(spec_path).annotations
 	is_object(found)
+	path := concat("", [trim_suffix(spec_path, "/spec"), "/metadata/annotations"])
 }
 
 _metadata(path) := object.get(input.object, array.concat(_way(trim_suffix(path, "/spec")), ["metadata"]), {}) if path == pods.spec_path
@@ -36,9 +35,3 @@ _metadata(path) := object.get(input.object, array.concat(array.slice(place.at, 0
 }
 
 _way(pointer) := [key | some key in split(pointer, "/"); key != ""]
-
-# Whether the pods run on Windows, where the settings of Linux do not exist.
-is_windows if object.get(pods.spec, ["os", "name"], "") == "windows"
-
-# Whether the pod has a user namespace of its own: root in it is an ordinary user on the node.
-has_user_namespace if pods.spec.hostUsers == false

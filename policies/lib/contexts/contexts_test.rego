@@ -24,10 +24,3 @@ test_annotations_of_a_custom_kind if {
 	embedded := {"containers": [], "settings": [], "pods": [{"at": ["spec", "parts", 0, "spec"], "path": "/spec/parts/0/spec"}]}
 	contexts.annotations == {"/spec/parts/0/metadata/annotations": {"a": "b"}} with input.object as object with input.embedded as embedded
 }
-
-test_windows_and_user_namespaces if {
-	contexts.is_windows with input.object as samples.pod({"os": {"name": "windows"}, "containers": []})
-	not contexts.is_windows with input.object as samples.pod({"containers": []})
-	contexts.has_user_namespace with input.object as samples.pod({"hostUsers": false, "containers": []})
-	not contexts.has_user_namespace with input.object as samples.pod({"hostUsers": true, "containers": []})
-}

@@ -22,3 +22,9 @@ text(parent, name) := value if {
 	value := object.get(_known(parent), name, null)
 	value != null
 } else := ""
+
+# Whether a switch is on. A value of the wrong type counts as on, so that a rule denies it.
+is_on(value) if {
+	value != false
+	value != null
+}

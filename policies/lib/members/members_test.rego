@@ -15,3 +15,7 @@ test_present if {
 	members.text({"a": "b"}, "a") == "b"
 	members.items({"a": 1}, "a") == 1
 }
+
+test_is_on if {
+	[value | some value in [true, false, null, "false"]; members.is_on(value)] == [true, "false"]
+}

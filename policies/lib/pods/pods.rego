@@ -4,6 +4,7 @@
 # description: The pod spec of every workload kind, and its containers, with their JSON pointers.
 package countersign.lib.pods
 
+import data.countersign.lib.kubernetes
 import rego.v1
 
 _places := {
@@ -130,7 +131,8 @@ malformed contains {"msg": sprintf("%s/%d is not a container", [list, i]), "path
 
 malformed contains {"msg": sprintf("container %q has a securityContext that is not an object", [entry.name]), "path": sprintf("%s/securityContext", [entry.path])} if {
 	some entry in containers
-	not _is_object_or_null(object.get(entry.container, "securityContext", null))
+	context := entry.container.securityContext
+	not _is_object_or_null(context)
 }
 
 malformed contains {"msg": "the pod has a securityContext that is not an object", "path": sprintf("%s/securityContext", [path])} if {
@@ -149,16 +151,19 @@ _is_object_or_null(value) if is_object(value)
 
 _is_object_or_null(value) if value == null
 
-_object(item) := item if is_object(item)
+_object(item) := item if {
+	is_object(item)
+} else := {}
 
-_object(item) := {} if not is_object(item)
-
-_name(item) := item.name if is_string(item.name)
-
-_name(item) := "" if not is_string(object.get(_object(item), "name", null))
+_name(item) := item.name if {
+	is_string(item.name)
+} else := ""
 
 # The security context of a container; an empty object if it is missing or malformed.
-security(entry) := _object(object.get(entry.container, "securityContext", {}))
+security(entry) := context if {
+	context := entry.container.securityContext
+	is_object(context)
+} else := {}
 
 # The JSON pointer of the security context, or of the container if it has none.
 security_path(entry) := sprintf("%s/securityContext", [entry.path]) if entry.container.securityContext
@@ -194,9 +199,37 @@ set_security(entry, member, value) := {"op": "add", "path": sprintf("%s/security
 # those for Linux.
 is_fixable(entry) if {
 	not entry.inherits
-	object.get(spec, ["os", "name"], "") != "windows"
-	object.get(spec, ["nodeSelector", "kubernetes.io/os"], "") != "windows"
+	not spec.os.name == "windows"
+	not spec.nodeSelector["kubernetes.io/os"] == "windows"
 }
 
 # Whether the container's own security context says nothing about a member. What an author has written is never changed by a fix.
 is_unset(entry, member) if object.get(security(entry), member, null) == null
+
+# The pod spec that lists a container; undefined for a container outside a pod spec.
+pod_of(entry) := spec if not entry.inherits
+
+pod_of(entry) := specs[trim_suffix(parent, suffix)] if {
+	entry.inherits
+	parent := trim_right(entry.path, "0123456789")
+	some list in _lists
+	suffix := concat("", ["/", list, "/"])
+	endswith(parent, suffix)
+}
+
+# Whether the Pod Security Standards exempt a pod from the settings of Linux. The API server refuses these settings in a pod for Windows.
+is_windows(pod) if {
+	pod.os.name == "windows"
+	kubernetes.minor >= 25
+}
+
+# Whether root in a pod is an ordinary user on the node. The environment must state its version, because older clusters may ignore hostUsers.
+has_user_namespace(pod) if {
+	pod.hostUsers == false
+	kubernetes.stated_minor >= 35
+}
+
+# The same two questions about the pod of a container.
+runs_on_windows(entry) if is_windows(pod_of(entry))
+
+runs_in_user_namespace(entry) if has_user_namespace(pod_of(entry))

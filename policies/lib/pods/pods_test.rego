@@ -144,3 +144,15 @@ test_a_revision_of_a_virtual_machine_has_no_pod if {
 	pods.spec_path with input.object as _revision({"domain": {}, "initContainers": []})
 	pods.spec_path with input.object as _revision({})
 }
+
+test_only_its_own_pod_exempts_a_container if {
+	fleet := {"apiVersion": "example.org/v1", "kind": "Fleet", "spec": {
+		"template": {"spec": {"os": {"name": "windows"}, "containers": [{"name": "a"}]}},
+		"linux": {"containers": [{"name": "b"}]},
+		"windows": {"os": {"name": "windows"}, "initContainers": [{"name": "c"}]},
+	}}
+	embedded := {"pods": [{"at": ["spec", name], "path": concat("/", ["/spec", name])} | some name in ["linux", "windows"]]}
+	_on_windows == {"a", "c"} with input.object as fleet with input.embedded as embedded
+}
+
+_on_windows := {entry.name | some entry in pods.containers; pods.runs_on_windows(entry)}

@@ -15,29 +15,25 @@
 #       hosts: {type: array, minItems: 1, items: {type: string, pattern: '^([*][.])?[a-z0-9-]+([.][a-z0-9-]+)*$'}}
 package countersign.rules.network.allowed_hosts
 
+import data.countersign.lib.hosts
+import data.countersign.lib.members
 import rego.v1
 
-# The hosts of Ingresses, Gateways and their routes: {"host", "path"}.
-_hosts contains {"host": rule.host, "path": sprintf("/spec/rules/%d/host", [i])} if {
+deny contains {"msg": sprintf("%s is not an allowed host", [entry.host]), "path": entry.path} if {
+	some entry in hosts.all
+	not _is_allowed(entry.host)
+}
+
+deny contains {"msg": "the rule names no host, so it receives requests for every host", "path": sprintf("/spec/rules/%d", [i])} if {
 	input.object.kind == "Ingress"
 	some i, rule in input.object.spec.rules
-	is_string(rule.host)
+	members.text(rule, "host") == ""
 }
 
-_hosts contains {"host": listener.hostname, "path": sprintf("/spec/listeners/%d/hostname", [i])} if {
-	input.object.kind == "Gateway"
-	some i, listener in input.object.spec.listeners
-	is_string(listener.hostname)
-}
-
-_hosts contains {"host": host, "path": sprintf("/spec/hostnames/%d", [i])} if {
-	input.object.kind in {"HTTPRoute", "TLSRoute", "GRPCRoute"}
-	some i, host in input.object.spec.hostnames
-}
-
-deny contains {"msg": sprintf("%s is not an allowed host", [entry.host]), "path": entry.path} if {
-	some entry in _hosts
-	not _is_allowed(entry.host)
+deny contains {"msg": "the default backend receives requests for every host", "path": "/spec/defaultBackend"} if {
+	input.object.kind == "Ingress"
+	is_object(input.object.spec.defaultBackend)
+	count(members.items(input.object.spec, "rules")) == 0
 }
 
 _is_allowed(host) if host in input.parameters.hosts

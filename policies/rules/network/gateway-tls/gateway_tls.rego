@@ -30,3 +30,13 @@ _only_redirects(listener) if {
 	some other in input.object.spec.listeners
 	other.protocol == "HTTPS"
 }
+
+deny contains {"msg": sprintf("server %v has no TLS", [object.get(server.port, "name", i)]), "path": sprintf("/spec/servers/%d/port/protocol", [i])} if {
+	input.object.kind == "Gateway"
+	startswith(input.object.apiVersion, "networking.istio.io/")
+	some i, server in input.object.spec.servers
+	is_string(server.port.protocol)
+	not upper(server.port.protocol) in {"HTTPS", "TLS"}
+	not server.tls.httpsRedirect == true
+	object.get(server, ["tls", "mode"], null) == null
+}

@@ -13,3 +13,8 @@ test_encrypted if {
 test_plain if {
 	rule.deny == {{"msg": "listener b has no TLS", "path": "/spec/listeners/0/protocol"}} with input.object as _gateway([{"name": "b", "protocol": "HTTP", "port": 80}])
 }
+
+test_istio if {
+	servers := [{"port": {"name": "web", "protocol": "HTTP"}}, {"port": {"protocol": "HTTP"}, "tls": {"httpsRedirect": true}}, {"port": {"protocol": "HTTPS"}}]
+	rule.deny == {{"msg": "server web has no TLS", "path": "/spec/servers/0/port/protocol"}} with input.object as {"apiVersion": "networking.istio.io/v1", "kind": "Gateway", "spec": {"servers": servers}}
+}

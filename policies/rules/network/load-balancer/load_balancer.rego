@@ -31,10 +31,19 @@ deny contains {"msg": "the load balancer is open to every network", "path": "/sp
 
 _is_internal if {
 	some name, values in _internal
-	lower(input.object.metadata.annotations[name]) in {lower(value) | some value in values}
+	lower(members.text(input.object.metadata.annotations, name)) in {lower(value) | some value in values}
 }
 
 _is_limited if {
-	count(members.items(input.object.spec, "loadBalancerSourceRanges")) > 0
-	every range in input.object.spec.loadBalancerSourceRanges { not endswith(range, "/0") }
+	count(_ranges) > 0
+	every range in _ranges { not endswith(trim_space(range), "/0") }
+}
+
+# Kubernetes reads the annotation only if the field is empty.
+_ranges := listed if {
+	listed := members.items(input.object.spec, "loadBalancerSourceRanges")
+	count(listed) > 0
+} else := split(text, ",") if {
+	text := members.text(input.object.metadata.annotations, "service.beta.kubernetes.io/load-balancer-source-ranges")
+	trim_space(text) != ""
 }

@@ -23,9 +23,22 @@ deny contains {"msg": sprintf("mutual TLS is %s for port %s", [_said[rule.mode],
 	_said[rule.mode]
 }
 
-deny contains {"msg": "requests to this host are not encrypted", "path": "/spec/trafficPolicy/tls/mode"} if {
+deny contains {"msg": "requests to this host are not encrypted", "path": sprintf("%s/tls/mode", [path])} if {
 	input.object.kind == "DestinationRule"
-	input.object.spec.trafficPolicy.tls.mode == "DISABLE"
+	some path, policy in _policies
+	policy.tls.mode == "DISABLE"
 }
+
+deny contains {"msg": "requests to this port are not encrypted", "path": sprintf("%s/portLevelSettings/%d/tls/mode", [path, i])} if {
+	input.object.kind == "DestinationRule"
+	some path, policy in _policies
+	some i, port in policy.portLevelSettings
+	port.tls.mode == "DISABLE"
+}
+
+# The traffic policies of a DestinationRule, by their paths.
+_policies[path] := input.object.spec.trafficPolicy if path := "/spec/trafficPolicy"
+
+_policies[sprintf("/spec/subsets/%d/trafficPolicy", [i])] := subset.trafficPolicy if some i, subset in input.object.spec.subsets
 
 _said := {"DISABLE": "switched off", "PERMISSIVE": "optional"}

@@ -22,11 +22,6 @@ deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q adds capability %v", [entry.name, capability]), "path": sprintf("%s/securityContext/capabilities/add", [entry.path])} if {
 	some entry in pods.containers
-	some capability in _added(entry)
+	some capability in entry.container.securityContext.capabilities.add
 	not capability in _ordinary
 }
-
-_added(entry) := found if {
-	found := object.get(pods.security(entry), ["capabilities", "add"], [])
-	is_array(found)
-} else := []

@@ -34,6 +34,9 @@ deny contains {"msg": sprintf("the annotation %q sets the AppArmor profile %v", 
 	not _is_allowed(value)
 }
 
-_is_allowed(value) if value in {"", "runtime/default"}
+_is_allowed(value) if value in {null, "", "runtime/default"}
 
-_is_allowed(value) if startswith(value, "localhost/")
+_is_allowed(value) if {
+	is_string(value)
+	startswith(value, "localhost/")
+}

@@ -17,6 +17,7 @@ deny contains pods.malformed[_]
 deny contains pods.with_fix({"msg": sprintf("container %q does not drop ALL capabilities", [entry.name]), "path": pods.security_path(entry)}, _fix(entry)) if {
 	some entry in pods.containers
 	not "ALL" in _list(entry, "drop")
+	not pods.runs_on_windows(entry)
 }
 
 _fix(entry) := [pods.set_security(entry, "capabilities/drop/-", "ALL") | pods.is_fixable(entry)]
@@ -29,7 +30,7 @@ deny contains {"msg": sprintf("container %q adds capability %v", [entry.name, ca
 
 deny contains {"msg": sprintf("container %q has capabilities that are not lists", [entry.name]), "path": sprintf("%s/securityContext/capabilities", [entry.path])} if {
 	some entry in pods.containers
-	capabilities := object.get(pods.security(entry), "capabilities", {})
+	capabilities := entry.container.securityContext.capabilities
 	not _is_readable(capabilities)
 }
 
@@ -45,6 +46,6 @@ _is_list(value) if is_array(value)
 _is_list(value) if value == null
 
 _list(entry, key) := found if {
-	found := object.get(pods.security(entry), ["capabilities", key], [])
+	found := entry.container.securityContext.capabilities[key]
 	is_array(found)
 } else := []

@@ -1,5 +1,6 @@
 package countersign.rules.pod.capabilities_test
 
+import data.countersign.lib.samples
 import data.countersign.rules.pod.capabilities as rule
 import rego.v1
 
@@ -55,4 +56,10 @@ test_fix if {
 	_fixes(rule.deny) == {{"op": "add", "path": "/spec/containers/0/securityContext/capabilities/drop/-", "value": "ALL"}} with input.object as _pod({"containers": [{"name": "web"}]})
 	_fixes(rule.deny) == set() with input.object as _with({"securityContext": {"capabilities": {"add": ["SYS_ADMIN"]}}})
 	_fixes(rule.deny) == set() with input.object as _pod({"os": {"name": "windows"}, "containers": [{"name": "web"}]})
+}
+
+test_windows_has_no_such_setting if {
+	pod := samples.pod({"os": {"name": "windows"}, "containers": [{"name": "web"}]})
+	rule.deny == set() with input.object as pod
+	count(rule.deny) == 1 with input.object as pod with input.context.environment.kubernetes as "1.24"
 }

@@ -17,5 +17,6 @@ deny contains pods.malformed[_]
 deny contains {"msg": sprintf("the pod sets %s", [field]), "path": sprintf("%s/%s", [path, field])} if {
 	some path, pod in pods.settings
 	some field in ["hostNetwork", "hostPID", "hostIPC"]
-	object.get(pod, field, false) != false
+	value := pod[field]
+	not value in {false, null}
 }

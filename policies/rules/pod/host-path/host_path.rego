@@ -18,9 +18,7 @@ deny contains {"msg": sprintf("volume %q mounts %q of the host", [_text(volume, 
 	some path, pod in pods.settings
 	is_array(pod.volumes)
 	some i, volume in pod.volumes
-	is_object(volume)
-	some key, _ in volume
-	key == "hostPath"
+	volume.hostPath != null
 }
 
 deny contains {"msg": sprintf("the volume is %q of the host", [_text(input.object.spec.hostPath, "path")]), "path": "/spec/hostPath"} if {

@@ -27,7 +27,7 @@ test_good if {
 
 test_host_path if {
 	rule.deny == {{"msg": "volume \"v\" mounts \"/etc\" of the host", "path": "/spec/volumes/0/hostPath"}} with input.object as _pod({"containers": [_good], "volumes": [{"name": "v", "hostPath": {"path": "/etc"}}]})
-	rule.deny == {{"msg": "volume \"v\" mounts \"\" of the host", "path": "/spec/volumes/0/hostPath"}} with input.object as _pod({"containers": [_good], "volumes": [{"name": "v", "hostPath": null}]})
+	rule.deny == {{"msg": "volume \"v\" mounts \"\" of the host", "path": "/spec/volumes/0/hostPath"}} with input.object as _pod({"containers": [_good], "volumes": [{"name": "v", "hostPath": {}}, {"name": "w", "hostPath": null}]})
 }
 
 test_malformed if {

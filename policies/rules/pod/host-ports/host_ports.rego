@@ -17,5 +17,6 @@ deny contains pods.malformed[_]
 deny contains {"msg": sprintf("container %q opens port %v of the node", [entry.name, port.hostPort]), "path": sprintf("%s/ports/%d/hostPort", [entry.path, i])} if {
 	some entry in pods.containers
 	some i, port in entry.container.ports
-	not object.get(port, "hostPort", 0) in {0, null}
+	object.get(port, "hostPort", null) != null
+	port.hostPort != 0
 }

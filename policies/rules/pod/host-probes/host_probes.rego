@@ -9,20 +9,28 @@
 #   remedy: "remove host; without it, the kubelet calls the pod itself"
 package countersign.rules.pod.host_probes
 
+import data.countersign.lib.kubernetes
 import data.countersign.lib.pods
 import rego.v1
 
-_handlers := [
-	["livenessProbe"], ["readinessProbe"], ["startupProbe"],
-	["lifecycle", "postStart"], ["lifecycle", "preStop"],
-]
-
 deny contains pods.malformed[_]
 
-deny contains {"msg": sprintf("container %q: %s calls the host %v", [entry.name, concat(".", handler), host]), "path": sprintf("%s/%s/%s/host", [entry.path, concat("/", handler), kind])} if {
+deny contains _result(entry, [probe], kind, host) if {
+	kubernetes.minor >= 34
 	some entry in pods.containers
-	some handler in _handlers
-	some kind in ["httpGet", "tcpSocket"]
-	host := object.get(entry.container, array.concat(handler, [kind, "host"]), "")
+	some probe in ["livenessProbe", "readinessProbe", "startupProbe"]
+	host := entry.container[probe][kind].host
+}
+
+deny contains _result(entry, ["lifecycle", hook], kind, host) if {
+	kubernetes.minor >= 34
+	some entry in pods.containers
+	host := entry.container.lifecycle[hook][kind].host
+}
+
+_result(entry, handler, kind, host) := {"msg": message, "path": path} if {
+	kind in {"httpGet", "tcpSocket"}
 	not host in {"", null}
+	message := sprintf("container %q: %s calls the host %v", [entry.name, concat(".", handler), host])
+	path := sprintf("%s/%s/%s/host", [entry.path, concat("/", handler), kind])
 }

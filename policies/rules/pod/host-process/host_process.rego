@@ -10,6 +10,7 @@
 package countersign.rules.pod.host_process
 
 import data.countersign.lib.contexts
+import data.countersign.lib.members
 import data.countersign.lib.pods
 import rego.v1
 
@@ -17,5 +18,5 @@ deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("%s is a process of the node", [entry.owner]), "path": sprintf("%s/windowsOptions/hostProcess", [entry.path])} if {
 	some entry in contexts.all
-	not object.get(entry.context, ["windowsOptions", "hostProcess"], false) in {false, null}
+	members.is_on(entry.context.windowsOptions.hostProcess)
 }

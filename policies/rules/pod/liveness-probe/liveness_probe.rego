@@ -17,16 +17,28 @@ _kinds := {"Deployment", "StatefulSet"}
 
 deny contains pods.malformed[_] if input.object.kind in _kinds
 
-deny contains {"msg": sprintf("container %q is restarted as soon as it is not ready", [entry.name]), "path": sprintf("%s/livenessProbe", [entry.path])} if {
+deny contains pods.with_fix({"msg": sprintf("container %q is restarted as soon as it is not ready", [entry.name]), "path": sprintf("%s/livenessProbe", [entry.path])}, _fix(entry, live, ready)) if {
 	input.object.kind in _kinds
 	some entry in pods.containers
 	live := entry.container.livenessProbe
 	ready := entry.container.readinessProbe
-	_check(live) == _check(ready)
+	is_object(live)
+	is_object(ready)
+	some kind in ["exec", "grpc", "httpGet", "tcpSocket"]
+	live[kind] != null
+	live[kind] == ready[kind]
 	_patience(live) <= _patience(ready)
 }
 
-_check(probe) := {kind: probe[kind] | some kind in ["exec", "grpc", "httpGet", "tcpSocket"]; probe[kind]}
-
 # Seconds until a probe gives up, with the defaults of Kubernetes.
-_patience(probe) := object.get(probe, "failureThreshold", 3) * object.get(probe, "periodSeconds", 10)
+_patience(probe) := _number(probe, "failureThreshold", 3) * _number(probe, "periodSeconds", 10)
+
+_number(probe, name, usual) := probe[name] if {
+	is_number(probe[name])
+	probe[name] > 0
+} else := usual
+
+_fix(entry, live, ready) := [{"op": "add", "path": sprintf("%s/livenessProbe/failureThreshold", [entry.path]), "value": failures} |
+	object.get(live, "failureThreshold", null) == null
+	failures := ceil((2 * _patience(ready)) / _number(live, "periodSeconds", 10))
+]

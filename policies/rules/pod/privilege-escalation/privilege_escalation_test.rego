@@ -1,5 +1,6 @@
 package countersign.rules.pod.privilege_escalation_test
 
+import data.countersign.lib.samples
 import data.countersign.rules.pod.privilege_escalation as rule
 import rego.v1
 
@@ -48,4 +49,10 @@ test_no_fix_for_what_is_written_or_needed if {
 		_fixes(rule.deny) == set() with input.object as _pod({"containers": [{"name": "web", "securityContext": security}]})
 		count(rule.deny) == 1 with input.object as _pod({"containers": [{"name": "web", "securityContext": security}]})
 	}
+}
+
+test_windows_has_no_such_setting if {
+	pod := samples.pod({"os": {"name": "windows"}, "containers": [{"name": "web"}]})
+	rule.deny == set() with input.object as pod
+	count(rule.deny) == 1 with input.object as pod with input.context.environment.kubernetes as "1.24"
 }

@@ -9,6 +9,7 @@
 #   remedy: "remove privileged, windowsOptions.hostProcess and procMount from securityContext, or set them to false and Default"
 package countersign.rules.pod.privileged
 
+import data.countersign.lib.members
 import data.countersign.lib.pods
 import rego.v1
 
@@ -16,23 +17,23 @@ deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q runs privileged", [entry.name]), "path": sprintf("%s/securityContext/privileged", [entry.path])} if {
 	some entry in pods.containers
-	object.get(pods.security(entry), "privileged", false) != false
+	members.is_on(entry.container.securityContext.privileged)
 }
 
 # A host process on Windows has the same power as a privileged container on Linux.
 deny contains {"msg": sprintf("container %q is a host process", [entry.name]), "path": sprintf("%s/securityContext/windowsOptions/hostProcess", [entry.path])} if {
 	some entry in pods.containers
-	_is_host_process(pods.security(entry))
+	members.is_on(entry.container.securityContext.windowsOptions.hostProcess)
 }
 
 deny contains {"msg": "the pod runs host processes", "path": sprintf("%s/securityContext/windowsOptions/hostProcess", [path])} if {
 	some path, pod in pods.settings
-	_is_host_process(pods.security({"container": pod}))
+	members.is_on(pod.securityContext.windowsOptions.hostProcess)
 }
 
 deny contains {"msg": sprintf("container %q sees all of /proc", [entry.name]), "path": sprintf("%s/securityContext/procMount", [entry.path])} if {
 	some entry in pods.containers
-	not object.get(pods.security(entry), "procMount", null) in {null, "Default"}
+	mount := entry.container.securityContext.procMount
+	not mount in {null, "Default"}
+	not pods.runs_in_user_namespace(entry)
 }
-
-_is_host_process(security) if not object.get(security, ["windowsOptions", "hostProcess"], false) in {null, false}

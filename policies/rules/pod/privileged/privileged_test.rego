@@ -1,5 +1,6 @@
 package countersign.rules.pod.privileged_test
 
+import data.countersign.lib.samples
 import data.countersign.rules.pod.privileged as rule
 import rego.v1
 
@@ -25,7 +26,7 @@ test_good if {
 }
 
 test_privileged_or_not_a_boolean if {
-	every value in [true, "true", "false", null, 1] {
+	every value in [true, "true", "false", 1] {
 		rule.deny == {{"msg": "container \"web\" runs privileged", "path": "/spec/containers/0/securityContext/privileged"}} with input.object as _with({"securityContext": {"privileged": value}})
 	}
 }
@@ -68,4 +69,11 @@ _embedded := {"pods": [], "containers": [], "settings": [{"at": ["spec"], "path"
 test_settings_of_a_custom_kind if {
 	object := _workflow({"securityContext": {"windowsOptions": {"hostProcess": true}}})
 	rule.deny == {{"msg": "the pod runs host processes", "path": "/spec/securityContext/windowsOptions/hostProcess"}} with input.object as object with input.embedded as _embedded
+}
+
+test_a_user_namespace_counts_only_with_a_stated_version if {
+	pod := samples.pod({"hostUsers": false, "containers": [{"name": "web", "securityContext": {"procMount": "Unmasked"}}]})
+	rule.deny == set() with input.object as pod with input.context.environment.kubernetes as "1.35"
+	count(rule.deny) == 1 with input.object as pod with input.context.environment.kubernetes as "1.34"
+	count(rule.deny) == 1 with input.object as pod
 }

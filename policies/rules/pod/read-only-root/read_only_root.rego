@@ -17,6 +17,7 @@ deny contains pods.malformed[_]
 deny contains pods.with_fix({"msg": sprintf("container %q can write its root file system", [entry.name]), "path": pods.security_path(entry)}, _fix(entry)) if {
 	some entry in pods.containers
 	object.get(pods.security(entry), "readOnlyRootFilesystem", false) != true
+	not pods.runs_on_windows(entry)
 }
 
 _fix(entry) := [pods.set_security(entry, "readOnlyRootFilesystem", true) |

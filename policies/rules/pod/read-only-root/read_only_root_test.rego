@@ -1,5 +1,6 @@
 package countersign.rules.pod.read_only_root_test
 
+import data.countersign.lib.samples
 import data.countersign.rules.pod.read_only_root as rule
 import rego.v1
 
@@ -42,4 +43,10 @@ test_containers_that_are_no_list if {
 test_fix if {
 	_fixes(rule.deny) == {{"op": "add", "path": "/spec/containers/0/securityContext/readOnlyRootFilesystem", "value": true}} with input.object as _pod({"containers": [{"name": "web"}]})
 	_fixes(rule.deny) == set() with input.object as _with({"securityContext": {"readOnlyRootFilesystem": false}})
+}
+
+test_windows_has_no_such_setting if {
+	pod := samples.pod({"os": {"name": "windows"}, "containers": [{"name": "web"}]})
+	rule.deny == set() with input.object as pod
+	count(rule.deny) == 1 with input.object as pod with input.context.environment.kubernetes as "1.24"
 }

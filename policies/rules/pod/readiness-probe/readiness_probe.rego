@@ -18,10 +18,18 @@ _kinds := {"Deployment", "StatefulSet"}
 
 deny contains pods.malformed[_] if input.object.kind in _kinds
 
-deny contains {"msg": sprintf("container %q has a port but no readinessProbe", [entry.name]), "path": entry.path} if {
+deny contains pods.with_fix({"msg": sprintf("container %q has a port but no readinessProbe", [entry.name]), "path": entry.path}, _fix(entry)) if {
 	input.object.kind in _kinds
 	some entry in pods.containers
 	contains(entry.path, "/containers/")
 	count(members.items(entry.container, "ports")) > 0
 	object.get(entry.container, "readinessProbe", null) == null
 }
+
+# With several ports, only the author knows which one serves. The new probe must also differ from the liveness probe.
+_fix(entry) := [{"op": "add", "path": sprintf("%s/readinessProbe", [entry.path]), "value": {"tcpSocket": {"port": port.containerPort}}} |
+	[port] := entry.container.ports
+	is_number(port.containerPort)
+	members.text(port, "protocol") in {"", "TCP"}
+	not entry.container.livenessProbe.tcpSocket
+]

@@ -13,5 +13,12 @@ test_probed_or_without_ports if {
 }
 
 test_missing if {
-	rule.deny == {{"msg": "container \"web\" has a port but no readinessProbe", "path": "/spec/template/spec/containers/0"}} with input.object as _web({"ports": [{"containerPort": 80}]})
+	samples.plain(rule.deny) == {{"msg": "container \"web\" has a port but no readinessProbe", "path": "/spec/template/spec/containers/0"}} with input.object as _web({"ports": [{"containerPort": 80}]})
+}
+
+test_fix if {
+	samples.fixes(rule.deny) == {{"op": "add", "path": "/spec/template/spec/containers/0/readinessProbe", "value": {"tcpSocket": {"port": 80}}}} with input.object as _web({"ports": [{"containerPort": 80}]})
+	every ports in [[{"containerPort": 53, "protocol": "UDP"}], [{"containerPort": 80}, {"containerPort": 81}]] {
+		samples.fixes(rule.deny) == set() with input.object as _web({"ports": ports})
+	}
 }

@@ -9,6 +9,7 @@
 #   remedy: "set resources.requests.cpu, resources.requests.memory and resources.limits.memory"
 package countersign.rules.pod.resource_limits
 
+import data.countersign.lib.kubernetes
 import data.countersign.lib.pods
 import rego.v1
 
@@ -16,9 +17,20 @@ deny contains pods.malformed[_]
 
 deny contains pods.with_fix({"msg": sprintf("container %q has no %s", [entry.name, concat(".", field)]), "path": _path(entry)}, _fix(entry, field)) if {
 	some entry in pods.containers
+	some field in _fields
+	not _has(entry.container, field)
 	not _is_ephemeral(entry)
-	some field in [["requests", "cpu"], ["requests", "memory"], ["limits", "memory"]]
-	not _is_set(object.get(entry.container, array.concat(["resources"], field), null))
+	not _is_set_by_pod(entry, field)
+}
+
+_fields := [["requests", "cpu"], ["requests", "memory"], ["limits", "memory"]]
+
+_has(owner, [list, resource]) if _is_set(owner.resources[list][resource])
+
+# Clusters before 1.34 drop the resources of a whole pod, unless a feature gate is on.
+_is_set_by_pod(entry, field) if {
+	kubernetes.minor >= 34
+	_has(pods.pod_of(entry), field)
 }
 
 # The API server accepts no resources on an ephemeral container.
@@ -32,10 +44,8 @@ _is_set(value) if {
 # Kubernetes treats a limit of zero as no limit, in every notation: 0, "0Mi", "0.0", "0e3".
 _is_set(value) if {
 	is_string(value)
-	substring(trim_left(value, "+0."), 0, 1) in _digits
+	regex.match(`^[+0.]*[1-9]`, value)
 }
-
-_digits := {"1", "2", "3", "4", "5", "6", "7", "8", "9"}
 
 _path(entry) := sprintf("%s/resources", [entry.path]) if entry.container.resources
 
@@ -43,8 +53,12 @@ _path(entry) := entry.path if not entry.container.resources
 
 _fix(entry, field) := [{"op": "add", "path": sprintf("%s/resources/%s", [entry.path, concat("/", field)]), "value": _default(entry, field)} |
 	pods.is_fixable(entry)
+	not _is_shared(field[1])
 	object.get(entry.container, array.concat(["resources"], field), null) == null
 ]
+
+# The API server refuses containers that ask for more than their pod has, so a guessed value may be too large.
+_is_shared(resource) if _is_set(pods.spec.resources[_][resource])
 
 _defaults := {"requests": {"cpu": "100m", "memory": "128Mi"}, "limits": {"memory": "512Mi"}}
 

@@ -1,5 +1,6 @@
 package countersign.rules.pod.resource_limits_test
 
+import data.countersign.lib.samples
 import data.countersign.rules.pod.resource_limits as rule
 import rego.v1
 
@@ -82,4 +83,16 @@ test_fix_fits_what_is_written if {
 	_fix_of({"requests": {"cpu": "1", "memory": "512Mi"}}) == {"/spec/containers/0/resources/limits/memory": "512Mi"}
 	_fix_of({"requests": {"cpu": "1", "memory": 1000}}) == {"/spec/containers/0/resources/limits/memory": 1000}
 	_fix_of({"requests": {"cpu": "1", "memory": "1"}, "limits": {"memory": "0"}}) == {}
+}
+
+_sharing(resources) := samples.pod({"resources": resources, "containers": [{"name": "web"}]})
+
+test_resources_of_the_pod if {
+	pod := _sharing({"requests": {"cpu": 1, "memory": "1Gi"}, "limits": {"memory": "1Gi"}})
+	rule.deny == set() with input.object as pod
+	count(rule.deny) == 3 with input.object as pod with input.context.environment.kubernetes as "1.33"
+}
+
+test_no_fix_for_a_resource_that_the_pod_shares if {
+	rule.deny == {{"msg": "container \"web\" has no limits.memory", "path": "/spec/containers/0"}} with input.object as _sharing({"requests": {"cpu": 1, "memory": "1Gi"}, "limits": {"memory": "0"}})
 }

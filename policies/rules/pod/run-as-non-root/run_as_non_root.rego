@@ -17,6 +17,7 @@ deny contains pods.malformed[_]
 deny contains pods.with_fix({"msg": sprintf("container %q may run as root", [entry.name]), "path": pods.security_path(entry)}, _fix(entry)) if {
 	some entry in pods.containers
 	not _is_non_root(entry)
+	not pods.runs_in_user_namespace(entry)
 }
 
 # A container that must run as user 0 would not start with runAsNonRoot.
@@ -30,6 +31,7 @@ deny contains {"msg": sprintf("container %q runs as user %v", [entry.name, user]
 	some entry in pods.containers
 	user := pods.inherited(entry, "runAsUser")
 	not _is_other_user(user)
+	not pods.runs_in_user_namespace(entry)
 }
 
 _is_non_root(entry) if pods.inherited(entry, "runAsNonRoot") == true

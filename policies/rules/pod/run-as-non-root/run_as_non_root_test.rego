@@ -1,5 +1,6 @@
 package countersign.rules.pod.run_as_non_root_test
 
+import data.countersign.lib.samples
 import data.countersign.rules.pod.run_as_non_root as rule
 import rego.v1
 
@@ -72,4 +73,11 @@ test_fix if {
 test_no_fix_for_what_is_written if {
 	_fixes(rule.deny) == set() with input.object as _with({"securityContext": {"runAsNonRoot": false}})
 	_fixes(rule.deny) == set() with input.object as _pod({"securityContext": {"runAsUser": 0}, "containers": [{"name": "web"}]})
+}
+
+test_a_user_namespace_counts_only_with_a_stated_version if {
+	pod := samples.pod({"hostUsers": false, "containers": [{"name": "web", "securityContext": {"runAsUser": 0}}]})
+	rule.deny == set() with input.object as pod with input.context.environment.kubernetes as "1.35"
+	count(rule.deny) == 2 with input.object as pod with input.context.environment.kubernetes as "1.34"
+	count(rule.deny) == 2 with input.object as pod
 }

@@ -17,15 +17,14 @@ deny contains pods.malformed[_]
 
 deny contains pods.with_fix({"msg": sprintf("container %q has no seccomp profile", [entry.name]), "path": pods.security_path(entry)}, _fix(entry)) if {
 	some entry in pods.containers
-	not contexts.is_windows
 	pods.inherited(entry, "seccompProfile") == null
+	not pods.runs_on_windows(entry)
 }
 
 _fix(entry) := [{"op": "add", "path": sprintf("%s/securityContext/seccompProfile", [entry.path]), "value": {"type": "RuntimeDefault"}} | pods.is_fixable(entry)]
 
 deny contains {"msg": sprintf("%s sets the seccomp profile %v", [entry.owner, _type(profile)]), "path": sprintf("%s/seccompProfile", [entry.path])} if {
 	some entry in contexts.all
-	not contexts.is_windows
 	profile := object.get(entry.context, "seccompProfile", null)
 	profile != null
 	not _type(profile) in {"RuntimeDefault", "Localhost"}

@@ -7,33 +7,26 @@
 #   controls: [pss:baseline/seLinuxOptions, nsa-cisa:hardening-container-environments, soc2:CC6.6, iso27001:A.8.9, pci-dss:2.2.6, nist-800-53:SC-39]
 #   evidence_from: [workloads]
 #   remedy: "remove seLinuxOptions, or keep only its level"
-#   parameters:
-#     type: object
-#     default: {}
-#     additionalProperties: false
-#     properties:
-#       kubernetes: {type: string, pattern: '^1[.][0-9]+$'}
 package countersign.rules.pod.selinux
 
 import data.countersign.lib.contexts
+import data.countersign.lib.kubernetes
 import data.countersign.lib.pods
 import rego.v1
 
-_types := {"", "container_t", "container_init_t", "container_kvm_t"} | {"container_engine_t" | _minor >= 31}
-
-_minor := to_number(split(object.get(input.parameters, "kubernetes", "1.37"), ".")[1])
+_types := {"", "container_t", "container_init_t", "container_kvm_t"} | {"container_engine_t" | kubernetes.minor >= 31}
 
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("%s sets the SELinux type %v", [entry.owner, type]), "path": sprintf("%s/seLinuxOptions/type", [entry.path])} if {
 	some entry in contexts.all
-	type := object.get(entry.context, ["seLinuxOptions", "type"], "")
+	type := entry.context.seLinuxOptions.type
 	not type in (_types | {null})
 }
 
 deny contains {"msg": sprintf("%s sets the SELinux %s %v", [entry.owner, member, value]), "path": sprintf("%s/seLinuxOptions/%s", [entry.path, member])} if {
 	some entry in contexts.all
-	some member in ["user", "role"]
-	value := object.get(entry.context, ["seLinuxOptions", member], "")
+	some member, value in entry.context.seLinuxOptions
+	member in {"user", "role"}
 	not value in {"", null}
 }

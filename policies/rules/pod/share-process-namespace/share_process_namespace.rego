@@ -9,6 +9,7 @@
 #   remedy: "remove shareProcessNamespace"
 package countersign.rules.pod.share_process_namespace
 
+import data.countersign.lib.members
 import data.countersign.lib.pods
 import rego.v1
 
@@ -16,5 +17,5 @@ deny contains pods.malformed[_]
 
 deny contains {"msg": "the containers of the pod share their processes", "path": sprintf("%s/shareProcessNamespace", [path])} if {
 	some path, pod in pods.settings
-	not object.get(pod, "shareProcessNamespace", false) in {false, null}
+	members.is_on(pod.shareProcessNamespace)
 }

@@ -7,14 +7,9 @@
 #   controls: [pss:baseline/sysctls, iso27001:A.8.9, nist-800-53:CM-6]
 #   evidence_from: [workloads]
 #   remedy: "remove the sysctl, or set it on the node"
-#   parameters:
-#     type: object
-#     default: {}
-#     additionalProperties: false
-#     properties:
-#       kubernetes: {type: string, pattern: '^1[.][0-9]+$'}
 package countersign.rules.pod.sysctls
 
+import data.countersign.lib.kubernetes
 import data.countersign.lib.pods
 import rego.v1
 
@@ -36,8 +31,6 @@ _since := {
 	"net.ipv4.tcp_notsent_lowat": 37,
 }
 
-_minor := to_number(split(object.get(input.parameters, "kubernetes", "1.37"), ".")[1])
-
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("the pod sets the sysctl %v", [name]), "path": sprintf("%s/securityContext/sysctls/%d", [path, i])} if {
@@ -47,4 +40,4 @@ deny contains {"msg": sprintf("the pod sets the sysctl %v", [name]), "path": spr
 	not _is_safe(name)
 }
 
-_is_safe(name) if _since[name] <= _minor
+_is_safe(name) if _since[name] <= kubernetes.minor

@@ -13,7 +13,7 @@ import data.countersign.lib.members
 import data.countersign.lib.pods
 import rego.v1
 
-deny contains {"msg": sprintf("nothing keeps the %v pods from running on one node", [input.object.spec.replicas]), "path": pods.spec_path} if {
+deny contains pods.with_fix({"msg": sprintf("nothing keeps the %v pods from running on one node", [input.object.spec.replicas]), "path": pods.spec_path}, _fix) if {
 	input.object.kind in {"Deployment", "StatefulSet"}
 	input.object.spec.replicas >= 2
 	not _is_spread
@@ -22,3 +22,10 @@ deny contains {"msg": sprintf("nothing keeps the %v pods from running on one nod
 _is_spread if count(members.items(pods.spec, "topologySpreadConstraints")) > 0
 
 _is_spread if object.get(pods.spec, ["affinity", "podAntiAffinity"], null) != null
+
+# ScheduleAnyway never keeps a pod from starting, even in a cluster with one node.
+_fix := [{"op": "add", "path": sprintf("%s/topologySpreadConstraints", [pods.spec_path]), "value": [constraint]} |
+	selector := input.object.spec.selector
+	is_object(selector)
+	constraint := {"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": selector}
+]

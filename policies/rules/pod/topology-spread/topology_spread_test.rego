@@ -13,5 +13,11 @@ test_spread if {
 }
 
 test_together if {
-	rule.deny == {{"msg": "nothing keeps the 3 pods from running on one node", "path": "/spec/template/spec"}} with input.object as samples.deployment(_spec(3, {}))
+	samples.plain(rule.deny) == {{"msg": "nothing keeps the 3 pods from running on one node", "path": "/spec/template/spec"}} with input.object as samples.deployment(_spec(3, {}))
+}
+
+test_fix if {
+	selector := {"matchLabels": {"app": "web"}}
+	constraint := {"maxSkew": 1, "topologyKey": "kubernetes.io/hostname", "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": selector}
+	samples.fixes(rule.deny) == {{"op": "add", "path": "/spec/template/spec/topologySpreadConstraints", "value": [constraint]}} with input.object as samples.deployment(object.union(_spec(3, {}), {"selector": selector}))
 }

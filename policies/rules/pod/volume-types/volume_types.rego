@@ -21,5 +21,6 @@ deny contains {"msg": sprintf("volume %v is of type %s", [object.get(volume, "na
 	some i, volume in pod.volumes
 	some type, value in volume
 	value != null
-	not type in (_ordinary | {"name"})
+	type != "name"
+	not type in _ordinary
 }
