@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads rules as their authors see them, for `policy lint` and `policy doc`: with their files, metadata and pages.
+
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type Entry, entriesOf, refuseUnmatched } from '../../engine/policy/index.ts';
+import { isNative } from '../../engine/policy/rule.ts';
 import type { RegoModuleInfo, RegoSource } from '../../engine/toolchain/rego.ts';
 import { readSource } from '../../project/files/read.ts';
 import { type OwnRule, ownRule } from '../explain/own.ts';
@@ -62,7 +64,7 @@ function withPage(own: AuthoredRule, all: readonly AuthoredRule[]): AuthoredRule
   const folder = dirname(own.file);
   const file = join(folder, 'README.md');
   const isAlone = all.every((other) => other === own || dirname(other.file) !== folder);
-  if (own.rule.style !== 'native' || !isAlone || !existsSync(file)) return own;
+  if (!isNative(own.rule.style) || !isAlone || !existsSync(file)) return own;
   return {
     ...own,
     page: { file, text: new TextDecoder().decode(readSource(file).bytes).replaceAll('\r\n', '\n') },

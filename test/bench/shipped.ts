@@ -56,7 +56,7 @@ export async function benchShipped(o: {
   ];
   const whole = await compare(checking(few), checking(all), o.runs);
   for (const { output } of [few, all])
-    o.print(`rules: ${readFileSync(output, 'utf8').trimEnd().split('\n').at(-1)}`);
+    o.print(`rules: ${/^(?:allowed|denied).*/m.exec(readFileSync(output, 'utf8'))?.[0]}`);
   const documents = corpusObjects(OBJECTS).map((object) => documentOf(JSON.parse(JSON.stringify(object))));
   const alone = await compare(
     evaluating(await loadFolders([BENCH], {}), documents),

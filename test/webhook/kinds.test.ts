@@ -38,12 +38,13 @@ const RESOURCES: Readonly<Record<string, string>> = {
 /** Words in the same form that are no kinds: values of fields, operators of selectors. */
 const OTHER_WORDS = new Set([
   ...['Default', 'In', 'NotIn', 'Exists', 'DoesNotExist', 'Internal', 'LoadBalancer', 'NodePort'],
-  ...['RuntimeDefault', 'Localhost'],
+  ...['RuntimeDefault', 'Localhost', 'ScheduleAnyway'],
 ]);
 /**
  * Kinds that only a pipeline check judges. The webhook is not registered for custom kinds, and a Secret in a cluster always has its values.
  */
 const IN_PIPELINES = new Set([
+  ...['ListenerSet', 'Route'],
   ...['AppProject', 'Application', 'Rollout'],
   ...[
     'Bucket',
@@ -57,6 +58,9 @@ const IN_PIPELINES = new Set([
   ...['DestinationRule', 'Gateway', 'PeerAuthentication', 'SealedSecret', 'Secret'],
 ]);
 
+/** Rules over a set never run at admission, and removed API versions are a matter of manifests. */
+const FOR_PIPELINES = /^package countersign\.(?:set\.|lib\.removals$)/m;
+
 /** Words that look like a kind in the Rego of the shipped rules and libraries. */
 function wordsOfRules(): ReadonlySet<string> {
   const files = ['policies/rules', 'policies/lib'].flatMap((folder) =>
@@ -64,9 +68,10 @@ function wordsOfRules(): ReadonlySet<string> {
   );
   const rules = files.filter((path) => path.endsWith('.rego') && !path.endsWith('_test.rego'));
   return new Set(
-    rules.flatMap((path) =>
-      [...readFileSync(path, 'utf8').matchAll(/"([A-Z][a-z]\w*)"/g)].map((match) => match[1] ?? ''),
-    ),
+    rules
+      .map((path) => readFileSync(path, 'utf8'))
+      .filter((text) => !FOR_PIPELINES.test(text))
+      .flatMap((text) => [...text.matchAll(/"([A-Z][a-z]\w*)"/g)].map((match) => match[1] ?? '')),
   );
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs every check of `policy lint`.
+
 import { missingReads, readingsOf, unreadPackages, withoutTests } from '../../../engine/policy/index.ts';
+import { isNative } from '../../../engine/policy/rule.ts';
 import type { RegoModuleInfo, RegoToolchain } from '../../../engine/toolchain/rego.ts';
 import type { AuthoredPolicy, AuthoredRule } from '../authored.ts';
 import { importRemarks } from './imports.ts';
@@ -21,9 +23,7 @@ export async function remarksOf(
   ];
   return [
     ...withoutTests(policy.sources).flatMap((source) => importRemarks(source, loaded, policy.data)),
-    ...policy.rules
-      .filter(({ rule }) => rule.style === 'native')
-      .flatMap((rule) => nativeRemarks(rule, policy)),
+    ...policy.rules.filter(({ rule }) => isNative(rule.style)).flatMap((rule) => nativeRemarks(rule, policy)),
     ...policy.rules.flatMap((rule) => [...schemaRemarks(rule), ...untested(rule, policy)]),
     ...modules.flatMap((module) => [...keyRemarks(module), ...prints(module)]),
     ...unchosenPackages(policy),

@@ -115,7 +115,9 @@ describe('a rule over a set', () => {
     const kept = judgement.kept?.();
     const statement = Buffer.from(statementOf(judgement, { version: '0.1.0', opa: '1.22.2' }, kept));
     const decision = readDecision(statement);
-    expect(decision.findings.map(({ message }) => JSON.parse(message).environment)).toEqual([environment]);
+    expect(judgement.decision.findings.map(({ message }) => JSON.parse(message).environment)).toEqual([
+      environment,
+    ]);
     expect(kept?.because).toEqual([]);
     expect(replaySame({ decision, statement, kept: kept?.bytes ?? new Uint8Array() }, [policy])).toEqual([]);
   });
