@@ -8,6 +8,7 @@ import { readPolicy } from '../../engine/replay/policy.ts';
 import { type Change, type Instead, replayInstead, replaySame } from '../../engine/replay/replay.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { messageOf } from '../../project/cause.ts';
 import { findInstallation, type Installation } from '../../project/installation.ts';
 import { listsNear } from '../../project/ledger/lists.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
@@ -15,7 +16,7 @@ import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { POSTGRES_FLAG } from '../flags/ledger.ts';
-import type { Io } from '../io.ts';
+import { hostOf, type Io } from '../io.ts';
 import type { Believed } from '../ledger/ended.ts';
 import { givenBy } from '../ledger/given.ts';
 import { faultOf } from '../ledger/held.ts';
@@ -67,6 +68,15 @@ export const replay: Verb = {
       help: 'label of objects that names their team (default team)',
     },
     format: { value: 'text|json|markdown', help: 'how to print the result; markdown is for a merge request' },
+    comment: {
+      value: 'gitlab|github',
+      needs: ['policy', 'instead'],
+      help: 'also write the result as a comment on the merge request of this job, with the token in COUNTERSIGN_COMMENT_TOKEN',
+    },
+    'allow-changes': {
+      needs: ['policy', 'instead'],
+      help: 'exit with 0 even if the other policies decide differently',
+    },
   },
   run,
 };
@@ -80,6 +90,22 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       'either records or --from is required',
       'countersign replay RECORD…, or --from DATE',
     );
+  const forge = args.text('comment');
+  const comment = forge === undefined ? undefined : (await import('./comment.ts')).commenterFor(forge, io);
+  const report = await reportOf(args, io).catch(async (error: unknown) => {
+    // The result for an earlier commit must not stay in the merge request.
+    await comment?.(NO_RESULT).catch((cause: unknown) => hostOf(io).warn(messageOf(cause)));
+    throw error;
+  });
+  io.out(format === 'json' ? jsonOf(report) : format === 'markdown' ? markdownOf(report) : textOf(report));
+  await comment?.(markdownOf(report));
+  return exitOf(report, args);
+}
+
+const NO_RESULT =
+  '### What these policies would have decided\n\n**There is no result.** The log of the job has the error.\n';
+
+async function reportOf(args: Args, io: Io): Promise<Replay> {
   const installation = findInstallation();
   const found = findProject(args.text('project'), openYamlReader(installation.toolchain));
   const place = ledgerPlace(args, found);
@@ -93,9 +119,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     });
   const inputs = openInputs(place.state, { create: false });
   try {
-    const report = await replayAll(records, { args, io, installation, inputs, believed });
-    io.out(format === 'json' ? jsonOf(report) : format === 'markdown' ? markdownOf(report) : textOf(report));
-    return exitOf(report, args.has('partial'));
+    return await replayAll(records, { args, io, installation, inputs, believed });
   } finally {
     inputs.close();
   }
@@ -203,10 +227,10 @@ function policyShelf(inputs: KeptInputs, builtins: BuiltinServer): ReplayTools['
  * Records that could not be repeated lead to 3, unless `--partial` allows them and at least one other was replayed. The highest
  * exit code counts.
  */
-function exitOf(report: Replay, isPartial: boolean): ExitCode {
+function exitOf(report: Replay, args: Args): ExitCode {
   const { replayed, left, refused } = report;
-  if (left.length > 0 && (replayed === 0 || !isPartial)) return 3;
+  if (left.length > 0 && (replayed === 0 || !args.has('partial'))) return 3;
   const differs =
     'changes' in report ? report.changes.some(({ was, now }) => was !== now) : report.differing.length > 0;
-  return differs || refused.length > 0 ? 1 : 0;
+  return (differs && !args.has('allow-changes')) || refused.length > 0 ? 1 : 0;
 }
