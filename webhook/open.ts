@@ -102,10 +102,11 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const use: Loading['use'] = async (parts, asked, sets) => {
     await keepPolicies(parts, { keeper, time: now().toISOString() });
     await threads.use(parts);
-    readers?.use(parts);
-    direct.use(parts);
     claims.use(asked);
     checks.use(sets);
+    readers?.use(parts);
+    // This comes last. If it fails, the threads judge everything, with the trust settings that belong to their policies.
+    direct.use(parts);
   };
   const loading = { load: judgeLoader(settings.judge, system), use, useChecks: checks.use };
   const load = (): Promise<ServingPolicies> => openPolicies(settings.refreshMs, state, loading, reports);

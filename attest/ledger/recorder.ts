@@ -25,11 +25,13 @@ export interface Recorder {
 export interface RecorderOptions {
   readonly directory: string;
   readonly key: SigningKey;
+  /** Called when records begin to stay in the journal because the tables fail. The records are safe there. */
+  readonly onBacklog?: (error: unknown) => void;
 }
 
 /** Opens a recorder. It signs in the thread of the caller: a key file needs some 50 µs. No thread waits for the disk. */
-export function openRecorder({ directory, key }: RecorderOptions): Recorder {
-  const journal = openJournal(directory);
+export function openRecorder({ directory, key, onBacklog }: RecorderOptions): Recorder {
+  const journal = openJournal(directory, onBacklog);
   const queue = openQueue<StoredEntry, number>(async (entries) => {
     const first = await journal.append(entries);
     return entries.map((_, offset) => first + offset);

@@ -58,7 +58,7 @@ const { server, readers, events } = await shared(2, {
   claims: async (body) => now.claims?.(body),
   notReady: () => now.notReady?.() ?? [],
   record: async (statement, kept) => now.record?.(statement, kept) ?? { recordId: '7' },
-  limits: { headersTimeoutMs: 2000, checkIntervalMs: 50 },
+  limits: { headersTimeoutMs: 1500, checkIntervalMs: 50 },
 });
 beforeEach(() => {
   now = {};
@@ -111,6 +111,17 @@ describe('readers', () => {
       expect(await send(server, request)).toMatchObject({ status, text });
     }
     expect(events).toEqual(alone.events.slice(1));
+  });
+
+  it.each([
+    [3, 3],
+    [0, 100],
+  ])('answer %i of %i requests that are sent at once on one connection', async (answered, sent) => {
+    const socket = connect({ host: '127.0.0.1', port: server.port, ca: CA });
+    const head = 'GET /healthz HTTP/1.1\r\nHost: x\r\nTrailer: x\r\n';
+    socket.write(`${`${head}\r\n`.repeat(sent - 1)}${head}Connection: close\r\n\r\n`);
+    const text = (await socket.toArray().catch(() => [])).join('');
+    expect(text.split('200 OK').length - 1).toBe(answered);
   });
 
   it('disconnect a client that never finishes its headers', async () => {

@@ -18,7 +18,7 @@ import type {
   StopStep,
   ToReader,
 } from './messages.ts';
-import { relay } from './relay.ts';
+import { relayInTurn } from './relay.ts';
 import { watch } from './traffic.ts';
 
 const { tls, limits, engine }: ReaderData = workerData;
@@ -41,9 +41,11 @@ const traffic = watch(server);
 answerBroken(server, (event) => tell({ event }));
 server.on('request', (request, response) => {
   if (isAdmission(request)) return void exchange(request, response, answering);
-  const { port1, port2 } = new MessageChannel();
-  tell({ relayed: port2, remoteAddress: request.socket.remoteAddress }, port2);
-  relay(request, response, port1);
+  relayInTurn(request, response, () => {
+    const { port1, port2 } = new MessageChannel();
+    tell({ relayed: port2, remoteAddress: request.socket.remoteAddress }, port2);
+    return port1;
+  });
 });
 // This server gets its connections from the main thread. Node looks for slow clients only after this event.
 server.emit('listening');

@@ -4,16 +4,43 @@ import { type IncomingMessage, type ServerResponse, request as send } from 'node
 import { Duplex, pipeline } from 'node:stream';
 import type { MessagePort } from 'node:worker_threads';
 
+/** The number of requests that a caller may send on one connection before it has read their answers. */
+const MOST_AHEAD = 16;
+const ahead = new WeakMap<object, number>();
+
+/**
+ * Relays a request after all earlier requests of its connection are answered. Each relay costs the main thread a connection, so a caller
+ * must not get many at once.
+ * @param open opens a channel to the main thread
+ */
+export function relayInTurn(
+  request: IncomingMessage,
+  response: ServerResponse,
+  open: () => MessagePort,
+): void {
+  const { socket } = request;
+  const count = (ahead.get(socket) ?? 0) + 1;
+  if (count > MOST_AHEAD) socket.destroy();
+  if (socket.destroyed) return;
+  ahead.set(socket, count);
+  const begin = (): void => {
+    ahead.set(socket, (ahead.get(socket) ?? 1) - 1);
+    relay(request, response, open());
+  };
+  if (response.socket === null) response.once('socket', begin);
+  else begin();
+}
+
 /** Sends a request as HTTP through a channel, and returns the answer to the caller. If that fails, the caller's connection is closed. */
-export function relay(request: IncomingMessage, response: ServerResponse, channel: MessagePort): void {
+function relay(request: IncomingMessage, response: ServerResponse, channel: MessagePort): void {
   const stream = streamOver(channel);
   response.once('close', () => {
     stream.destroy();
     // A refusal may come before the end of the body. The rest is discarded, so that the connection can carry the next request.
     request.unpipe().resume();
   });
-  // The reader has already answered `Expect: 100-continue`.
-  const { expect: _answered, ...headers } = request.headers;
+  // The reader has already answered `Expect: 100-continue`, and no endpoint reads trailers.
+  const { expect: _answered, trailer: _unread, ...headers } = request.headers;
   try {
     const passed = send({
       createConnection: () => stream,

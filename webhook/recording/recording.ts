@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import {
   AttestError,
   type Growth,
@@ -11,6 +13,7 @@ import {
   type SpoolEvent,
   watchLedger,
 } from '../../attest/index.ts';
+import { DROPPED } from '../../attest/ledger/files.ts';
 import {
   openPostgresLedger,
   openPostgresRecorder,
@@ -19,7 +22,7 @@ import {
 import type { OpenedKey } from '../../project/keys.ts';
 import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
 import { openState, writeTrust } from '../../project/ledger/state.ts';
-import type { Log, LogEvent } from '../log.ts';
+import { failureOf, type Log, type LogEvent } from '../log.ts';
 import { type Indexing, startIndexing } from './indexing.ts';
 
 /** Signs and stores the records of a server. */
@@ -92,16 +95,23 @@ interface Parts {
   readonly recorder: () => Recorder;
 }
 
-function fileParts({ state }: LedgerPlace, { signer, source, now }: RecordingOptions): Parts {
+function fileParts({ state }: LedgerPlace, { signer, source, now, log }: RecordingOptions): Parts {
+  const warn = (message: string): void => log({ level: 'warn', event: 'ledger', message });
+  const onBacklog = (error: unknown): void =>
+    warn(`records wait in the journal: ${failureOf(error).message}`);
   return {
     first: async () => {
       const ledger = openState(state, signer, { now });
       const size = ledger.size();
       await ledger.close();
+      if (existsSync(join(state, DROPPED)))
+        warn(
+          `the last write to the journal before a crash was damaged: its bytes are in ${DROPPED}, see docs/ledger.md`,
+        );
       return size;
     },
     open: async () => openLedger({ directory: state, now, create: false }),
-    recorder: () => openRecorder({ directory: state, key: source }),
+    recorder: () => openRecorder({ directory: state, key: source, onBacklog }),
   };
 }
 

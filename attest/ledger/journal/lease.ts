@@ -29,6 +29,8 @@ export function openLease(lock: Lock): Lease {
   let takenMs: number | undefined;
   let freedMs = Number.NEGATIVE_INFINITY;
   let isUsed = false;
+  /** Set by the timer, which can fire a little before the clock shows that the time is over. */
+  let isOver = false;
   let timer: NodeJS.Timeout | undefined;
 
   function free(): void {
@@ -50,13 +52,17 @@ export function openLease(lock: Lock): Lease {
       if (takenMs !== undefined) return false;
       await wait();
       takenMs = performance.now();
-      timer = setTimeout(() => isUsed || free(), KEPT_MS);
+      isOver = false;
+      timer = setTimeout(() => {
+        isOver = true;
+        if (!isUsed) free();
+      }, KEPT_MS);
       timer.unref();
       return true;
     },
     done: () => {
       isUsed = false;
-      if (takenMs !== undefined && performance.now() - takenMs >= KEPT_MS) free();
+      if (takenMs !== undefined && (isOver || performance.now() - takenMs >= KEPT_MS)) free();
     },
     close: () => {
       clearTimeout(timer);

@@ -22,15 +22,20 @@ const FEED_MS = 1_000;
 /** A journal of this length is emptied after its records were added to the tables, when there are few new ones. */
 const LONG_BYTES = 32 * 1024 * 1024;
 
-/** Opens the journal of an existing ledger for a process that records for long. */
-export function openJournal(directory: string): OpenJournal {
+/**
+ * Opens the journal of an existing ledger for a process that records for long.
+ * @param onBacklog called when records begin to stay in the journal because the tables fail
+ */
+export function openJournal(directory: string, onBacklog?: (error: unknown) => void): OpenJournal {
   const feeder = openFeeder(directory);
   const writer = openWriter(directory, feeder.start);
   let timer: NodeJS.Timeout | undefined;
+  let isBehind = false;
 
   async function feed(): Promise<void> {
     const isFed = await feeder.feed(writer.length());
     if (!isFed || writer.length() > LONG_BYTES) await writer.empty();
+    isBehind = false;
   }
 
   /** Feeds in a second. If the tables fail, the records are safe: the next second tries again. */
@@ -38,6 +43,8 @@ export function openJournal(directory: string): OpenJournal {
     timer ??= setTimeout(() => {
       timer = undefined;
       feed().catch((error: unknown) => {
+        if (!isBehind) onBacklog?.(error);
+        isBehind = true;
         if (isPassing(error)) feedSoon();
         // Emptying the journal fails too, and so does the next record.
         else writer.empty().catch(() => undefined);
@@ -58,6 +65,7 @@ export function openJournal(directory: string): OpenJournal {
         await writer.close(feeder.end);
       } catch (error) {
         if (!(error instanceof AttestError)) throw error;
+        onBacklog?.(error);
       } finally {
         await feeder.close();
       }

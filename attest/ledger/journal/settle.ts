@@ -2,10 +2,19 @@
 // Empties the journal of a ledger into its tables. Only the holder of the lock may do this, because nobody writes to the journal then: a
 // frame that is not whole was left by a process that died.
 
-import { closeSync, constants, existsSync, fstatSync, ftruncateSync, openSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  rmSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { corrupt, toAttestError } from '../failure.ts';
-import { JOURNAL, refuseLostJournal, syncDirectory } from '../files.ts';
+import { DROPPED, JOURNAL, refuseLostJournal, syncDirectory } from '../files.ts';
 import type { Tables } from '../tables.ts';
 import { bytesAt, feed, frameAt, insist, type Part } from './feed.ts';
 import { hasHead, readEntries, tagOf } from './frame.ts';
@@ -44,7 +53,7 @@ function empty(descriptor: number, tables: Tables): void {
  * Decides about a frame that could not be added. The last frame may be incomplete: nobody was told that its records are on disk. Anything
  * else is damage.
  */
-function refuseDamage(part: Part, { store, publicKey }: Tables): void {
+function refuseDamage(part: Part, { store, publicKey, directory }: Tables): void {
   const frame = frameAt(part);
   const size = store.size();
   if (frame === undefined) {
@@ -56,6 +65,10 @@ function refuseDamage(part: Part, { store, publicKey }: Tables): void {
   if (readEntries(body(), head) !== undefined)
     throw corrupt(`its journal continues with record ${head.first}, but its tables have ${size} records`);
   if (end < part.end) throw corrupt(`record ${head.first} in its journal is damaged`);
+  // A loss of power during the write looks like this, but so does later damage to records that were confirmed. So the bytes are kept.
+  const dropped = join(directory, DROPPED);
+  makeFor(directory, dropped);
+  appendFileSync(dropped, bytesAt(part.descriptor, part.from, end - part.from), { flush: true });
 }
 
 /** Empties a journal that holds records, unless somebody else has the lock. That process is a server, which empties it soon. */

@@ -148,6 +148,13 @@ describe('a server that died', () => {
     await recorder.close();
   });
 
+  it('leaves the bytes of a last group with a wrong checksum in a file of their own', async () => {
+    const folder = copy();
+    change(journalOf(folder), statSync(journalOf(folder)).size - 1);
+    expect(await namesIn(folder)).toEqual(['a', 'b']);
+    expect(readFileSync(join(folder, 'ledger.dropped'), 'utf8')).toContain(statement('c'));
+  });
+
   it('leaves damage that readers report, also before the first new record', async () => {
     const before = await made();
     const ledger = open(before);
@@ -209,4 +216,14 @@ describe('a journal that is in use', () => {
     await recorder.close();
     expectThrown(() => open(directory), AttestError, 'LEDGER_CORRUPT');
   });
+});
+
+it('a recorder reports records that it could not move to the tables', async () => {
+  const directory = await made();
+  const errors: unknown[] = [];
+  const recorder = openRecorder({ directory, key, onBacklog: (error) => errors.push(error) });
+  await recorder.record(statement('a'));
+  rmSync(journalOf(directory));
+  await recorder.close();
+  expect(errors.at(-1)).toMatchObject({ code: 'LEDGER_CORRUPT' });
 });
