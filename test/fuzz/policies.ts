@@ -35,7 +35,7 @@ for (; done < pairs && different < SHOWN_MAX; seed++) {
   const outcome = await compare(evaluators.compiler, made);
   done += Math.max(outcome.pairs, 1);
   answered += outcome.answered;
-  if (seed % 50 === 0) console.error(`seed ${seed}: ${done} pairs`);
+  if (seed % 10 === 0) console.error(`seed ${seed}: ${done} pairs`);
   if (outcome.difference === undefined) continue;
   different++;
   show(seed, await shrunk(evaluators, outcome.difference));

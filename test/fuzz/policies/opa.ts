@@ -37,7 +37,10 @@ export function startOpa(): Opa {
     env: { ...process.env, CGO_ENABLED: '0' },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
-  const child = spawn(binary, [], { stdio: ['pipe', 'pipe', 'inherit'], env: { GOMAXPROCS: '1' } });
+  const child = spawn(binary, [], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    env: { GOMAXPROCS: '1', GOGC: '1000' },
+  });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   return {
     ask: async ({ data, ...question }) => {
