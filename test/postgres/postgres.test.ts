@@ -283,6 +283,8 @@ suite('a ledger in PostgreSQL', () => {
     await ledger.close();
     for (const text of [
       'DELETE FROM countersign.entry',
+      'DELETE FROM countersign.records',
+      'DELETE FROM countersign.dictionary',
       'UPDATE countersign.checkpoint SET size = 9',
       'TRUNCATE countersign.node',
       'DELETE FROM countersign.log',
@@ -293,8 +295,8 @@ suite('a ledger in PostgreSQL', () => {
       });
     await sql(
       url,
-      'ALTER TABLE countersign.entry DISABLE TRIGGER append_only',
-      'DELETE FROM countersign.entry WHERE number IN (2, 4)',
+      'ALTER TABLE countersign.records DISABLE TRIGGER append_only',
+      'DELETE FROM countersign.records WHERE first IN (2, 4)',
     );
     await expect(ledgerAt(url, directory)).rejects.toMatchObject({ code: 'LEDGER_CORRUPT' });
     const rows = await openPostgresRows(url);

@@ -7,38 +7,59 @@ import { compress, dictionaryOf } from './packed.ts';
 import { dictionaries } from './packed_rows.ts';
 import { asNumber, statementOf } from './statements.ts';
 
-export interface Dictionary {
+export interface Dictionary<Id> {
   /** Compresses the text of records. `id` names the dictionary that is needed to read it again. */
-  compress(text: Uint8Array): Compressed;
+  compress(text: Uint8Array): Compressed<Id>;
   /** Forgets which dictionaries there are, because a transaction was rolled back. */
   forget(): void;
 }
 
-interface Compressed {
-  readonly id: number;
+interface Compressed<Id> {
+  readonly id: Id;
   readonly compressed: Uint8Array;
 }
 
+/** The place where dictionaries are kept. */
+interface DictionaryStore<Id> {
+  /** Up to `RECENT` dictionaries, the newest first. */
+  newest(): readonly Id[];
+  read(id: Id): Uint8Array | undefined;
+  add(bytes: Uint8Array): Id;
+}
+
 /** How many dictionaries are tried. Records of several kinds may take turns. */
-const RECENT = 4;
+export const RECENT = 4;
 /** A dictionary that makes a text this many times shorter is good, and no other is tried. */
 const GOOD = 4;
 /** A new dictionary is made if a text alone becomes nearly as short as with the best known one. */
 const HARDLY_HELPS = 0.7;
 
-export function openDictionary(database: DatabaseSync): Dictionary {
+/** Compresses with the dictionaries of a ledger file. */
+export function openDictionary(database: DatabaseSync): Dictionary<number> {
   const newest = statementOf(database, `SELECT id FROM dictionary ORDER BY id DESC LIMIT ${RECENT}`);
   const insert = statementOf(database, 'INSERT INTO dictionary (id, packed) VALUES (?, ?)');
-  const read = dictionaries(database);
+  return dictionaryOver({
+    newest: () => newest.all().map(({ id }) => asNumber(id)),
+    read: dictionaries(database),
+    add: (bytes) => {
+      const id = asNumber(newest.get()?.['id'] ?? 0) + 1;
+      insert.run(id, compress(bytes));
+      return id;
+    },
+  });
+}
+
+/** Compresses with a recent dictionary of a store, or adds a new one if none of them helps. */
+export function dictionaryOver<Id>({ newest, read, add }: DictionaryStore<Id>): Dictionary<Id> {
   /** The ids of the dictionaries, with the one that was used last at the front. */
-  let recent: readonly number[] | undefined;
+  let recent: readonly Id[] | undefined;
   /** How many times shorter the last text became. Texts that never become much shorter are not tried with every dictionary each time. */
   let usual = GOOD;
 
-  const using = (id: number, text: Uint8Array): Compressed => ({ id, compressed: compress(text, read(id)) });
+  const using = (id: Id, text: Uint8Array): Compressed<Id> => ({ id, compressed: compress(text, read(id)) });
 
-  function known(text: Uint8Array, ids: readonly number[]): Compressed | undefined {
-    let best: Compressed | undefined;
+  function known(text: Uint8Array, ids: readonly Id[]): Compressed<Id> | undefined {
+    let best: Compressed<Id> | undefined;
     for (const id of ids) {
       const tried = using(id, text);
       if (best === undefined || tried.compressed.length < best.compressed.length) best = tried;
@@ -48,17 +69,11 @@ export function openDictionary(database: DatabaseSync): Dictionary {
     return isHelpful ? best : undefined;
   }
 
-  function made(text: Uint8Array): Compressed {
-    const id = asNumber(newest.get()?.['id'] ?? 0) + 1;
-    insert.run(id, compress(dictionaryOf(text)));
-    return using(id, text);
-  }
-
   return {
     compress: (text) => {
-      const ids = recent ?? newest.all().map(({ id }) => asNumber(id));
+      const ids = recent ?? newest();
       const found = known(text, ids);
-      const used = found ?? made(text);
+      const used = found ?? using(add(dictionaryOf(text)), text);
       if (found !== undefined) usual = text.length / found.compressed.length;
       recent = [used.id, ...ids.filter((id) => id !== used.id)].slice(0, RECENT);
       return used;

@@ -15,7 +15,7 @@ import { asBytes, asNumber, type Columns, statementOf } from './statements.ts';
 const HASH = 32;
 
 /** Stands for a record whose row is damaged. It has no valid signature and leads to no root, so nobody takes it for a record. */
-const UNREADABLE: StoredEntry = {
+export const UNREADABLE: StoredEntry = {
   payloadType: '',
   payload: new Uint8Array(),
   signature: new Uint8Array(),

@@ -4,24 +4,31 @@
 import { frontierOf, type Hash, positionOf } from '../../log/index.ts';
 import { corrupt } from '../failure.ts';
 import { type Added, grow, type Log } from '../grow.ts';
-import type { GrowingStore, StoredCheckpoint, StoredEntry } from '../store.ts';
+import type { GrowingStore, StoredCheckpoint } from '../store.ts';
+import { numberOf } from './columns.ts';
 import type { Ask, Database, Statement } from './connection.ts';
-import { entriesIn, nodesIn, numberOf } from './rows.ts';
+import type { PackedRow } from './packed.ts';
+import { entriesIn, nodesIn } from './rows.ts';
 
 /** Whatever the server's default is, an acknowledged record must be on its disk. */
 const SYNCHRONOUS: Statement = {
   text: "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') IN ('off', 'local')",
 };
-/** Moves the end of the log, which locks it, and adds the entries in front of the new end. */
+/**
+ * Moves the end of the log, which locks it, and adds the rows in front of the new end. Their dictionaries are sent every time, because a
+ * database that was restored may lack them.
+ */
 const ADD_ENTRIES: Statement = {
   text: `
   WITH moved AS (
-    UPDATE countersign.log SET size = size + cardinality($1::text[]) RETURNING size - cardinality($1::text[]) AS first
+    UPDATE countersign.log SET size = size + $1 RETURNING size - $1 AS first
   ), added AS (
-    INSERT INTO countersign.entry
-    SELECT first + place - 1, payload_type, payload, signature, public_key
-    FROM moved, unnest($1::text[], $2::bytea[], $3::bytea[], $4::bytea[])
-      WITH ORDINALITY AS new (payload_type, payload, signature, public_key, place)
+    INSERT INTO countersign.records
+    SELECT first + place, count, dictionary, packed
+    FROM moved, unnest($2::integer[], $3::integer[], $4::bytea[], $5::bytea[]) AS new (place, count, dictionary, packed)
+  ), shared AS (
+    INSERT INTO countersign.dictionary
+    SELECT id, first, packed FROM moved, unnest($6::bytea[], $7::bytea[]) AS new (id, packed) ON CONFLICT DO NOTHING
   )
   SELECT first FROM moved`,
 };
@@ -36,7 +43,7 @@ const ADVANCE: Statement = { text: 'UPDATE countersign.tree SET size = $1' };
 const BATCH = 1_024;
 
 /** Adds a batch to the log in one transaction. Resolves with the index of its first entry after the commit. */
-export const enterBatch = (database: Database, batch: readonly StoredEntry[]): Promise<number> =>
+export const enterBatch = (database: Database, batch: readonly PackedRow[]): Promise<number> =>
   database.transact(async (ask) => {
     await ask(SYNCHRONOUS);
     return addEntries(ask, batch);
@@ -46,15 +53,15 @@ export const enterBatch = (database: Database, batch: readonly StoredEntry[]): P
 export async function appendBatch(
   database: Database,
   log: Log,
-  batch: readonly StoredEntry[],
+  batch: readonly PackedRow[],
 ): Promise<Added[]> {
   // Entries of servers come first, so that the transaction below is short.
   await growTree(database, log);
   return database.transact(async (ask) => {
     await ask(SYNCHRONOUS);
     const size = await lockTree(ask);
-    const end = (await addEntries(ask, batch)) + batch.length;
-    return (await growOver(ask, log, { size, end })).slice(-batch.length);
+    const end = (await addEntries(ask, batch)) + countOf(batch);
+    return (await growOver(ask, log, { size, end })).slice(-countOf(batch));
   });
 }
 
@@ -73,15 +80,21 @@ export const lengthOf = async (ask: Ask): Promise<number> => numberOf((await ask
 
 const lockTree = async (ask: Ask): Promise<number> => numberOf((await ask(LOCK_TREE))[0]?.['size']);
 
-async function addEntries(ask: Ask, batch: readonly StoredEntry[]): Promise<number> {
+async function addEntries(ask: Ask, batch: readonly PackedRow[]): Promise<number> {
+  const dictionaries = [...new Set(batch.map(({ dictionary }) => dictionary))];
   const [row] = await ask(ADD_ENTRIES, [
-    batch.map(({ payloadType }) => payloadType),
-    bytes(batch.map(({ payload }) => payload)),
-    bytes(batch.map(({ signature }) => signature)),
-    bytes(batch.map(({ publicKey }) => publicKey)),
+    countOf(batch),
+    batch.map(({ offset }) => offset),
+    batch.map(({ count }) => count),
+    bytes(batch.map(({ dictionary }) => dictionary.id)),
+    bytes(batch.map(({ packed }) => packed)),
+    bytes(dictionaries.map(({ id }) => id)),
+    bytes(dictionaries.map(({ packed }) => packed)),
   ]);
   return numberOf(row?.['first']);
 }
+
+const countOf = (batch: readonly PackedRow[]): number => batch.reduce((sum, { count }) => sum + count, 0);
 
 const bytes = (list: readonly Uint8Array[]): Buffer[] => list.map((one) => Buffer.from(one));
 
@@ -95,6 +108,8 @@ async function growOver(
   if (entries.length === 0) return [];
   if (entries.some(({ number }, offset) => number !== size + offset))
     throw corrupt(`an entry from ${size} on is missing`);
+  const unreadable = entries.find(({ signature }) => signature.length === 0);
+  if (unreadable !== undefined) throw corrupt(`entry ${unreadable.number} cannot be read`);
   const memory = memoryStore(size, await frontier(ask, size));
   const added = grow(memory.store, log, entries);
   await write(ask, memory.added, size + entries.length);

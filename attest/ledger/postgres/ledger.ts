@@ -12,9 +12,11 @@ import { openReader } from '../reading/reader.ts';
 import type { Rows } from '../reading/rows.ts';
 import type { Identity, StoredEntry } from '../store.ts';
 import { appendBatch, enterBatch, growTree, lengthOf } from './append.ts';
+import { numberOf } from './columns.ts';
 import { type Database, openDatabase } from './connection.ts';
-import { identityIn, numberOf, rowsOver } from './rows.ts';
-import { migrate } from './schema.ts';
+import { openPacking } from './packed.ts';
+import { firstVersionRows, identityIn, rowsOver } from './rows.ts';
+import { hasFirstVersion, migrate } from './schema.ts';
 
 /** A ledger in PostgreSQL. Several servers can append at once; a lock on the end of the log keeps it in order. */
 export interface PostgresLedger extends Pick<Ledger, 'append' | 'close'> {
@@ -60,7 +62,7 @@ export async function openPostgresLedger(options: PostgresOptions): Promise<Post
     const identity = (await identityIn(database.ask)) ?? (await found(database, options));
     const key = ownKey(options.directory, identity);
     await checkHead(database);
-    return ledgerOver(database, identity, key);
+    return await ledgerOver(database, identity, key);
   } catch (error) {
     await database.close();
     throw error;
@@ -71,6 +73,7 @@ export async function openPostgresLedger(options: PostgresOptions): Promise<Post
 export async function openPostgresRows(url: string): Promise<Rows> {
   const database = await openDatabase(url, 1);
   try {
+    if (await hasFirstVersion(database)) return firstVersionRows(database);
     await migrate(database, false);
     return rowsOver(database);
   } catch (error) {
@@ -86,6 +89,8 @@ export async function openPostgresRows(url: string): Promise<Rows> {
 export async function drainPostgres(url: string, directory: string): Promise<void> {
   const database = await openDatabase(url, 1);
   try {
+    // In the first version, the tree grows with each commit.
+    if (await hasFirstVersion(database)) return;
     await migrate(database, false);
     const length = await lengthOf(database.ask);
     await drainOrWait({
@@ -148,10 +153,13 @@ async function checkHead(database: Database): Promise<void> {
   await database.transact(async (ask) => {
     // The locks prevent other servers from adding during the check.
     const [tree] = await ask({ text: 'SELECT size FROM countersign.tree FOR UPDATE' });
-    const [log] = await ask({
-      text: 'SELECT size, (SELECT coalesce(max(number) + 1, 0) FROM countersign.entry) AS rows FROM countersign.log FOR UPDATE',
+    const [log] = await ask({ text: 'SELECT size FROM countersign.log FOR UPDATE' });
+    // A statement that waited for the lock would not see the rows that were added meanwhile, so this is a separate one.
+    const [last] = await ask({
+      text: `SELECT greatest(0, (SELECT max(number) + 1 FROM countersign.entry),
+        (SELECT first + count FROM countersign.records ORDER BY first DESC LIMIT 1)) AS size`,
     });
-    const [size, covered, rows] = [log?.['size'], tree?.['size'], log?.['rows']].map(numberOf);
+    const [size, covered, rows] = [log, tree, last].map((row) => numberOf(row?.['size']));
     const newest = await reader.newest();
     const root = await reader.root(newest?.size ?? 0);
     const isWhole =
@@ -168,13 +176,14 @@ async function checkHead(database: Database): Promise<void> {
   });
 }
 
-function ledgerOver(database: Database, identity: Identity, key: KeyObject): PostgresLedger {
+async function ledgerOver(database: Database, identity: Identity, key: KeyObject): Promise<PostgresLedger> {
+  const pack = await openPacking(database.ask);
   const { origin, created } = identity;
   const publicKey = createPublicKey(key);
   const log = { logId: noteKeyId(origin, publicKey), signCheckpoint: checkpointSigner(origin, key) };
-  const appends = openQueue<StoredEntry, Added>((batch) => appendBatch(database, log, batch));
+  const appends = openQueue<StoredEntry, Added>((batch) => appendBatch(database, log, pack(batch)));
   const entries = openQueue<StoredEntry, { readonly index: number }>(async (batch) => {
-    const first = await enterBatch(database, batch);
+    const first = await enterBatch(database, pack(batch));
     return batch.map((_, offset) => ({ index: first + offset }));
   });
   const rows = rowsOver(database);

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import { corrupt } from '../failure.ts';
+
 import { neverUsed, type Row, type Rows } from '../reading/rows.ts';
 import type { Identity, StoredCheckpoint } from '../store.ts';
+import { bytesOf, numberOf, textOf } from './columns.ts';
 import type { Ask, Columns, Database, Statement } from './connection.ts';
+import { packedEntriesIn } from './packed.ts';
 
 const IDENTITY: Statement = { text: 'SELECT origin, created, public_key FROM countersign.identity' };
 /** Entries that the tree does not cover yet cannot be proved, so readers do not see them. */
 const SIZE: Statement = { text: 'SELECT size FROM countersign.tree' };
+const FIRST_SIZE: Statement = { text: 'SELECT size FROM countersign.head' };
+/** The entries that earlier versions added. They are not compressed. */
 const ENTRIES: Statement = {
   text: 'SELECT number, payload_type, payload, signature, public_key FROM countersign.entry WHERE number >= $1 AND number < $2 ORDER BY number',
 };
@@ -36,6 +40,13 @@ export function rowsOver(database: Database): Rows {
   };
 }
 
+/** The rows of a ledger whose tables still have the first version. */
+export const firstVersionRows = (database: Database): Rows => ({
+  ...rowsOver(database),
+  size: async () => numberOf((await database.ask(FIRST_SIZE))[0]?.['size']),
+  entries: (from, to) => plainEntriesIn(database.ask, from, to),
+});
+
 /** The identity of the ledger; undefined if it has no name yet. */
 export async function identityIn(ask: Ask): Promise<Identity | undefined> {
   const [row] = await ask(IDENTITY);
@@ -49,6 +60,11 @@ export async function identityIn(ask: Ask): Promise<Identity | undefined> {
 
 /** The entries from `from` up to but not including `to`, in order, also those that the tree does not cover. */
 export const entriesIn = async (ask: Ask, from: number, to: number): Promise<readonly Row[]> =>
+  [...(await plainEntriesIn(ask, from, to)), ...(await packedEntriesIn(ask, from, to))].sort(
+    (a, b) => a.number - b.number,
+  );
+
+const plainEntriesIn = async (ask: Ask, from: number, to: number): Promise<readonly Row[]> =>
   (await ask(ENTRIES, [from, to])).map(rowOf);
 
 /** The stored nodes, by position. */
@@ -73,21 +89,3 @@ const checkpointOf = (row: Columns): StoredCheckpoint => ({
   size: numberOf(row['size']),
   note: textOf(row['note']),
 });
-
-function bytesOf(value: unknown): Uint8Array {
-  if (!(value instanceof Uint8Array)) throw corrupt('a column has the wrong type');
-  return value;
-}
-
-function textOf(value: unknown): string {
-  if (typeof value !== 'string') throw corrupt('a column has the wrong type');
-  return value;
-}
-
-/** Reads a bigint, which arrives as text. All numbers of a ledger are below 2^53. */
-export function numberOf(value: unknown): number {
-  const number = typeof value === 'string' && /^\d{1,16}$/.test(value) ? Number(value) : value;
-  if (typeof number !== 'number' || !Number.isSafeInteger(number))
-    throw corrupt('a column has the wrong type');
-  return number;
-}

@@ -8,7 +8,7 @@ import type { Database } from './connection.ts';
  * The migrations. Each one brings a database from the previous version to its own number, starting at 1. A released migration is never
  * changed.
  */
-const MIGRATIONS: readonly string[] = [
+export const MIGRATIONS: readonly string[] = [
   `
   CREATE TABLE countersign.identity (one boolean PRIMARY KEY CHECK (one), origin text NOT NULL, created text NOT NULL, public_key bytea NOT NULL);
   CREATE TABLE countersign.head (one boolean PRIMARY KEY CHECK (one), size bigint NOT NULL CHECK (size >= 0));
@@ -31,6 +31,14 @@ const MIGRATIONS: readonly string[] = [
   CREATE TABLE countersign.tree (one boolean PRIMARY KEY CHECK (one), size bigint NOT NULL CHECK (size >= 0));
   INSERT INTO countersign.tree SELECT true, size FROM countersign.log;
   CREATE TRIGGER only_grows BEFORE DELETE OR TRUNCATE ON countersign.tree FOR EACH STATEMENT EXECUTE FUNCTION countersign.refuse();
+  `,
+  // New records are packed. The rows of `entry` stay as they are, so this takes a moment whatever their number.
+  `
+  CREATE TABLE countersign.dictionary (id bytea PRIMARY KEY, since bigint NOT NULL, packed bytea NOT NULL);
+  CREATE TABLE countersign.records (first bigint PRIMARY KEY CHECK (first >= 0), count integer NOT NULL CHECK (count > 0), dictionary bytea NOT NULL, packed bytea NOT NULL);
+  ALTER TABLE countersign.records ALTER packed SET STORAGE EXTERNAL;
+  CREATE TRIGGER append_only BEFORE UPDATE OR DELETE OR TRUNCATE ON countersign.dictionary FOR EACH STATEMENT EXECUTE FUNCTION countersign.refuse();
+  CREATE TRIGGER append_only BEFORE UPDATE OR DELETE OR TRUNCATE ON countersign.records FOR EACH STATEMENT EXECUTE FUNCTION countersign.refuse();
   `,
 ];
 
@@ -67,6 +75,10 @@ export async function migrate(database: Database, create: boolean): Promise<void
     }
   });
 }
+
+/** Whether the tables have the first version. Readers leave such tables alone, because servers of that version may still use them. */
+export const hasFirstVersion = async (database: Database): Promise<boolean> =>
+  (await versionOf(database)) === 1;
 
 /** The version of the tables; 0 if there are none. */
 async function versionOf(database: Database): Promise<number> {
