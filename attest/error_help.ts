@@ -92,6 +92,16 @@ export const ATTEST_HELP = {
       'A part of the ledger was changed in its archive: it does not have the digest that the ledger stored.',
     cure: 'Restore the object from a backup, or from an earlier version if the store keeps versions.',
   },
+  ARCHIVE_SHARED: {
+    cause:
+      'The state folder was copied, moved or restored. Retention keeps the files that the original folder archived, because the original may need them.',
+    cure: 'If this folder replaces the original, run `countersign records retain --adopt-archive`. Otherwise, apply retention in the original.',
+  },
+  RETENTION_CLOCK: {
+    cause:
+      'The clock moved by more than two days between two runs of retention. Records that are old enough only because of this step are kept.',
+    cure: 'Correct the clock. If the clock is right, confirm the date with `countersign records retain --today YYYY-MM-DD`.',
+  },
   INPUTS_UNAVAILABLE: {
     cause:
       'The inputs kept for `countersign replay` cannot be read or written, or none were kept. A decision that should keep its inputs fails with them.',

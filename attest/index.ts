@@ -29,8 +29,10 @@ export {
   watchLedger,
 } from './ledger/index.ts';
 export {
+  adoptArchive,
   archiveParts,
   closeParts,
+  deleteLeftovers,
   type Hold,
   type Keeping,
   openKeeping,

@@ -18,6 +18,8 @@ import {
   SCHEMA,
   statementOf,
   takeOver,
+  type UpkeepTables,
+  upkeepTables,
   writerInto,
 } from './file/index.ts';
 import type { Identity, StoredCheckpoint, StoredEntry } from './stored.ts';
@@ -49,6 +51,7 @@ export interface Store {
   takeOver(): boolean;
   /** The records that are in other files. */
   readonly parts: PartTable;
+  readonly upkeep: UpkeepTables;
   close(): void;
 }
 
@@ -181,6 +184,7 @@ function storeOver(database: DatabaseSync, file: string): Store {
     transact: transacted,
     snapshot: (work) => attempted(database, 'BEGIN', work),
     parts,
+    upkeep: upkeepTables(database),
     takeOver: () => {
       const earlier = () => rows.parts.within(0, Number.MAX_SAFE_INTEGER).find(({ source }) => source.leaves);
       if (earlier() === undefined) return false;

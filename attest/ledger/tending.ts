@@ -27,7 +27,7 @@ const PAUSE_MS = 50;
 /**
  * Does the work on a ledger that nobody waits for. It copies the records of an earlier format into today's tables, closes parts, removes
  * records that need not be kept, and archives the rest. It may be interrupted at any time, and goes on the next time.
- * Rejects with {AttestError} LEDGER_* | ARCHIVE_* | KEY_UNREADABLE
+ * Rejects with {AttestError} LEDGER_* | ARCHIVE_* | RETENTION_CLOCK | KEY_UNREADABLE
  */
 export async function tendLedger(directory: string, tending: Tending): Promise<void> {
   const { now, termsOf, closeAfterMs, archive } = tending;
@@ -35,8 +35,13 @@ export async function tendLedger(directory: string, tending: Tending): Promise<v
   try {
     while (keeping.store.takeOver()) await setTimeout(PAUSE_MS);
     await closeParts(keeping, { now, termsOf, afterMs: closeAfterMs });
-    await retainParts(keeping, { ...tending, isDryRun: false });
-    if (archive !== undefined) await archiveParts(keeping, archive);
+    try {
+      const removals = retainParts(keeping, { ...tending, isDryRun: false, isConfirmed: false });
+      while (!(await removals.next()).done) await setTimeout(PAUSE_MS);
+    } finally {
+      // Retention may wait for a person. The disk must not fill up meanwhile.
+      if (archive !== undefined) await archiveParts(keeping, archive);
+    }
   } finally {
     await keeping.close();
   }

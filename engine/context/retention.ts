@@ -6,6 +6,8 @@ interface Stated {
   readonly ledger?: LedgerSettings;
 }
 
+const PART_KEYS = ['closeAfter', 'archive', 'retention'] as const;
+
 /**
  * Finds mistakes in the rules that remove records. A hold with a misspelt environment or an impossible day would protect nothing, and what
  * is removed cannot be restored.
@@ -19,7 +21,7 @@ export function retentionFaults({
     ...(ledger?.retention ?? []).map((rule, index) => ({ ...rule, pointer: `/ledger/retention/${index}` })),
     ...(ledger?.holds ?? []).map((hold, index) => ({ ...hold, pointer: `/ledger/holds/${index}` })),
   ];
-  return rules.flatMap(({ environment, pointer, ...rule }) => [
+  const faults = rules.flatMap(({ environment, pointer, ...rule }) => [
     ...(environment === undefined || isKnown(environment, names)
       ? []
       : [
@@ -35,6 +37,15 @@ export function retentionFaults({
         pointer: `${pointer}/${member}`,
       })),
   ]);
+  // A ledger in PostgreSQL has no parts, so these keys would do nothing.
+  const ignored = ledger?.url === undefined ? [] : PART_KEYS.filter((key) => ledger[key] !== undefined);
+  return [
+    ...faults,
+    ...ignored.map((key) => ({
+      message: `${key} requires a ledger in the state folder, but url names PostgreSQL`,
+      pointer: `/ledger/${key}`,
+    })),
+  ];
 }
 
 /** Whether a name or a pattern such as `production/*` names an environment. `*` names all. */

@@ -18,7 +18,10 @@ const CLOSE_AFTER = '30d';
 const daysOf = (text: string): number => Number(text.slice(0, -1)) * DAY_MS;
 
 /** What a Project says about parts. Paths are relative to its folder. @throws {UsageError} for a hold or a rule that could match nothing */
-export function partSettings(project: Pick<Project, 'ledger'> | undefined, folder: string): PartSettings {
+export function partSettings(
+  project: Pick<Project, 'ledger' | 'environments'> | undefined,
+  folder: string,
+): PartSettings {
   const {
     closeAfter = CLOSE_AFTER,
     archive,
@@ -33,10 +36,15 @@ export function partSettings(project: Pick<Project, 'ledger'> | undefined, folde
       terms: termsFor(environment),
       keepMs: daysOf(keep),
     })),
-    holds: holds.map(({ environment, from, to }) => ({
-      terms: termsFor(environment ?? '*'),
-      ...daysHeld(from, to),
-    })),
+    holds: [
+      ...holds.map(({ environment, from, to }) => ({
+        terms: termsFor(environment ?? '*'),
+        ...daysHeld(from, to),
+      })),
+      ...(project?.environments ?? [])
+        .filter(({ legalHold }) => legalHold === true)
+        .map(({ name }) => ({ terms: termsFor(name) })),
+    ],
   };
 }
 

@@ -91,7 +91,9 @@ describe('an archive in an object store', () => {
     const before = await run('export');
     expect(await run('archive')).toEqual({ exit: 0, out: '1 part closed, 1 part archived\n', err: '' });
     expect(stored()).toEqual([
-      expect.stringMatching(/^of-this-test\/ledger-[0-9a-f]{16}\.countersign\.local\/0-5\.sqlite3$/),
+      expect.stringMatching(
+        /^of-this-test\/ledger-[0-9a-f]{16}\.countersign\.local\/[0-9a-f]{16}-[0-9a-f]{16}-0-5\.sqlite3$/,
+      ),
     ]);
     expect(readdirSync(join(folder, 'state', 'parts'))).toEqual([]);
     expect(await run('export')).toEqual(before);
@@ -101,10 +103,10 @@ describe('an archive in an object store', () => {
   });
 
   it('loses the records that a rule removes, and nothing else', async () => {
-    expect((await run('retain')).out).toBe('removed 2 of entries 0 to 4: testing 90d\n');
-    expect(stored()).toEqual([]);
-    expect((await run('archive')).out).toBe('0 parts closed, 1 part archived\n');
-    expect(stored()).toEqual([expect.stringMatching(/\/0-5\.1\.sqlite3$/)]);
+    expect((await run('retain', '--today', '2026-11-24')).out).toBe(
+      'removed 2 of entries 0 to 4: testing 90d\n',
+    );
+    expect(stored()).toEqual([expect.stringMatching(/-0-5\.1\.sqlite3$/)]);
     const verified = await run('verify');
     expect(verified).toMatchObject({
       exit: 0,

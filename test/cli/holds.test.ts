@@ -6,7 +6,7 @@ import { partSettings } from '../../project/ledger/parts.ts';
 import { UsageError } from '../../project/usage.ts';
 
 const settingsOf = (ledger: Pick<LedgerSettings, 'holds'>) =>
-  partSettings({ ledger: { directory: '.', ...ledger } }, '.');
+  partSettings({ environments: [], ledger: { directory: '.', ...ledger } }, '.');
 
 describe('the holds of a Project', () => {
   it('cover whole days', () => {

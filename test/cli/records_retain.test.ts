@@ -30,8 +30,8 @@ const statement = (number: number): Buffer =>
 const run = (...argv: string[]): Promise<Outcome> =>
   countersign([...argv, '--project', project], { now: () => new Date('2026-11-24T12:00:00Z') });
 
-function writeProject(ledger: object): void {
-  const environments = ['production', 'testing'].map((name) => ({ name, tier: 'other' }));
+function writeProject(ledger: object, legalHold = false): void {
+  const environments = ['production', 'testing'].map((name) => ({ name, tier: 'other', legalHold }));
   const about = { apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', environments };
   writeFileSync(project, JSON.stringify({ ...about, ledger: { directory: 'state', ...ledger } }));
 }
@@ -61,7 +61,14 @@ describe('old records', () => {
     expect(await run('records', 'retain')).toMatchObject({ exit: 2 });
     const retention = [{ environment: 'testing', keep: '90d' }];
     writeProject({ retention, holds: [{ reason: 'audit', from: '2026-01-01' }] });
-    expect((await run('records', 'retain')).err).toContain('nothing is old enough');
+    expect(await run('records', 'retain')).toMatchObject({
+      exit: 5,
+      err: expect.stringContaining('[RETENTION_CLOCK]'),
+    });
+    expect(await run('records', 'retain', '--today', '2026-01-11')).toMatchObject({ exit: 2 });
+    expect((await run('records', 'retain', '--today', '2026-11-24')).err).toContain('it is on hold');
+    writeProject({ retention }, true);
+    expect((await run('records', 'retain')).err).toContain('it is on hold');
     writeProject({ retention });
     expect((await run('records', 'retain', '--dry-run')).out).toBe(
       'would remove 2 of entries 0 to 3: testing 90d\n',
@@ -78,6 +85,17 @@ describe('old records', () => {
     );
     const replayed = await run('replay', '--from', '2026-01-01');
     expect(replayed.err).not.toContain('LEDGER_CORRUPT');
+  });
+
+  it('cannot be removed from PostgreSQL, so a Project that asks for it is refused', async () => {
+    writeProject({
+      url: 'postgres://db.example/ledger',
+      retention: [{ environment: 'testing', keep: '1d' }],
+    });
+    expect(await run('records', 'retain')).toMatchObject({
+      exit: 3,
+      err: expect.stringContaining('retention requires a ledger in the state folder'),
+    });
   });
 
   it.each([

@@ -1,5 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import { closeSync, copyFileSync, fsyncSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
+import {
+  closeSync,
+  copyFileSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { AttestError } from '../../error.ts';
 import { temporaryFor } from '../../temporary.ts';
@@ -15,7 +24,12 @@ export const folderArchive = (directory: string): Archive => ({
     return place;
   },
   get: async (place, file) => copy(place, file),
-  remove: async (place) => rmSync(place, { force: true }),
+  remove: async (place) => {
+    rmSync(place, { force: true });
+    // Without its volume, the file only seems to be gone. Its folder is then missing too, and this call fails.
+    statSync(dirname(place));
+    syncDirectory(dirname(place));
+  },
 });
 
 /** Copies a file, so that it is whole on the disk when it gets its name. */

@@ -5,7 +5,7 @@
 // - packed.ts packs records, with dictionaries that dictionary.ts chooses; notes.ts packs checkpoints.
 // - writer.ts adds rows, and packed_rows.ts reads them. nodes.ts computes the small nodes of the tree, which are not stored.
 // - source.ts joins rows of several files, and ledger_rows.ts makes one ledger of them. parts.ts opens the other files,
-//   which part_file.ts writes and part_table.ts lists.
+//   which part_file.ts writes and part_table.ts lists. upkeep_tables.ts says who may delete them.
 // - first_format.ts reads the first format, and migration/ replaces it.
 
 export { FIRST_FORMAT, firstFormatRows } from './first_format.ts';
@@ -17,4 +17,5 @@ export { isRemote, PartAway, type Parts } from './parts.ts';
 export type { FileRows } from './rows.ts';
 export { FORMAT, SCHEMA } from './schema.ts';
 export { asBytes, asNumber, asText, statementOf } from './statements.ts';
+export { type ClockReading, type UpkeepTables, upkeepTables } from './upkeep_tables.ts';
 export { type Writer, writerInto } from './writer.ts';

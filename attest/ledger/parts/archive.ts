@@ -1,33 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
-import { existsSync, rmSync } from 'node:fs';
-import { basename, isAbsolute, join, resolve, sep } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, join, resolve, sep } from 'node:path';
 import { AttestError } from '../../error.ts';
 import { type ArchiveTo, openArchive } from '../archive/index.ts';
-import { isRemote, type StoredPart } from '../file/index.ts';
+import type { StoredPart } from '../file/index.ts';
+import { isArchived, tryToDelete } from './deletion.ts';
 import { change, isUnchanged, type Keeping } from './keeping.ts';
 
 /** Whether the file of a part is in the state folder. */
-export const isLocal = ({ place, digest }: StoredPart): boolean =>
-  place !== '' && digest !== '' && !isRemote(place) && !isAbsolute(place);
+const isLocal = ({ place, digest }: StoredPart): boolean =>
+  place !== '' && digest !== '' && !isArchived(place);
 
 /** Moves closed parts from the state folder to an archive. Resolves with their number. Rejects with {AttestError} ARCHIVE_* | LEDGER_* */
-export async function archiveParts({ directory, origin, store }: Keeping, to: ArchiveTo): Promise<number> {
+export async function archiveParts(keeping: Keeping, to: ArchiveTo): Promise<number> {
+  const { directory, folderId, origin, store } = keeping;
   const parts = store.parts.list().filter(isLocal);
   if (parts.length === 0) return 0;
   if (to.kind === 'folder') refuseUnmounted(store.parts.list(), to.directory);
   const archive = await openArchive(to);
   for (const part of parts) {
     const file = join(directory, part.place);
-    // Several ledgers may share an archive.
-    const place = await archive.put(`${origin}/${basename(part.place)}`, file);
-    let isMoved = false;
+    // Several ledgers and their copies may share an archive. None of them may overwrite a file of another one.
+    const name = `${origin}/${folderId}-${part.digest.slice(0, 16)}-${basename(part.place)}`;
+    const place = await archive.put(name, file);
     change(store, () => {
-      isMoved = isUnchanged(store, part);
-      if (isMoved) store.parts.change({ ...part, place });
+      // If another process has removed records from the part meanwhile, the new file is left over too.
+      if (isUnchanged(store, part)) store.parts.change({ ...part, place });
+      for (const one of [part.place, place]) store.upkeep.own(one, folderId);
     });
-    if (isMoved) rmSync(file, { force: true });
-    // Another process has removed records from the part meanwhile. They must not stay in the archive.
-    else if (store.parts.list().every((other) => other.place !== place)) await archive.remove(place);
+    // `deleteLeftovers` reports a failure.
+    for (const one of store.upkeep.leftovers())
+      if (one === part.place || one === place) await tryToDelete(keeping, one);
   }
   return parts.length;
 }

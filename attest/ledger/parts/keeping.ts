@@ -1,4 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hash } from 'node:crypto';
+import { realpathSync, statSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { AttestError } from '../../error.ts';
 import { noteSigner } from '../../log/index.ts';
 import { corrupt } from '../failure.ts';
@@ -11,6 +14,8 @@ import { openStore, type Store } from '../store.ts';
 /** An open ledger whose parts are looked after. */
 export interface Keeping {
   readonly directory: string;
+  /** Tells this state folder from its copies. */
+  readonly folderId: string;
   readonly store: Store;
   readonly rows: Rows;
   readonly origin: string;
@@ -21,12 +26,15 @@ export interface Keeping {
 
 /** Rejects with {AttestError} LEDGER_* */
 export async function openKeeping(directory: string): Promise<Keeping> {
-  const store = openStore(databaseFile(directory, false), undefined);
+  const file = databaseFile(directory, false);
+  const store = openStore(file, undefined);
   const origin = store.identity()?.origin;
   if (origin === undefined) throw corrupt('it has no name');
+  change(store, store.upkeep.create);
   const rows = openFileRows(directory);
   return {
     directory,
+    folderId: folderIdOf(file),
     store,
     rows,
     origin,
@@ -36,6 +44,17 @@ export async function openKeeping(directory: string): Promise<Keeping> {
       store.close();
     },
   };
+}
+
+/** A copy has the same content, so the id comes from the file system. Host and device are left out: they change when a pod moves. */
+function folderIdOf(file: string): string {
+  const { ino, birthtimeNs } = statSync(file, { bigint: true });
+  // Some systems report the last change as the time of creation. Elsewhere the two differ for a folder whose content has changed.
+  const folders = [dirname(file), dirname(dirname(resolve(file)))].map((path) =>
+    statSync(path, { bigint: true }),
+  );
+  const created = folders.some((folder) => folder.birthtimeNs !== folder.ctimeNs) ? birthtimeNs : 0n;
+  return hash('sha256', `${ino} ${created} ${realpathSync(file)}`, 'hex').slice(0, 16);
 }
 
 /** Whether a part is still where it was. Another process may have archived it, or removed records from it. */

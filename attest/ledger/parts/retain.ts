@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { AttestError } from '../../error.ts';
-import { archiveOf } from '../archive/index.ts';
+import type { AttestError } from '../../error.ts';
+import type { ArchiveTo } from '../archive/index.ts';
 import type { StoredPart } from '../file/index.ts';
-import { matches, type Query, type Terms, type TermsOf } from '../search/terms.ts';
-import { isLocal } from './archive.ts';
+import { matches, type Query, type Terms } from '../search/terms.ts';
+import { archiveParts } from './archive.ts';
+import { clockError, countedTime, type RetentionClock } from './clock.ts';
 import { copyPart } from './copy.ts';
+import { deleteLeftovers, isArchived, sharingError, tryToDelete } from './deletion.ts';
 import { change, isUnchanged, type Keeping } from './keeping.ts';
 import { rangesOf, removalText } from './removal.ts';
 
@@ -23,13 +23,11 @@ export interface Retention {
 export type Hold = Pick<Query, 'terms' | 'from' | 'to'>;
 
 /** Which records to remove. */
-export interface Retaining {
-  readonly now: Date;
+export interface Retaining extends RetentionClock {
   readonly retention: readonly Retention[];
   readonly holds: readonly Hold[];
-  readonly termsOf: TermsOf;
-  /** Only counts the records that would be removed. */
-  readonly isDryRun: boolean;
+  /** Takes back the rest of each archived part at once, because a whole archive may not fit into the state folder. */
+  readonly archive?: ArchiveTo;
 }
 
 /** The records that one rule removed from one part. */
@@ -43,18 +41,41 @@ export interface Removed {
 /**
  * Removes records from closed parts. A rule is applied to a part when even its newest record is old enough. The hashes of removed records
  * stay, so that everything else can still be proved.
- * Rejects with {AttestError} ARCHIVE_* | LEDGER_* | KEY_UNREADABLE
+ * Rejects with {AttestError} ARCHIVE_* | RETENTION_CLOCK | LEDGER_* | KEY_UNREADABLE
  */
-export async function retainParts(keeping: Keeping, retaining: Retaining): Promise<readonly Removed[]> {
-  const removed: Removed[] = [];
+export async function* retainParts(keeping: Keeping, retaining: Retaining): AsyncGenerator<Removed> {
+  const { now, retention, archive, isDryRun } = retaining;
+  const counted = retention.length === 0 ? now : countedTime(keeping, retaining);
+  let refusal: AttestError | undefined;
   for (const part of keeping.store.parts.list()) {
-    const { place, digest, applied } = part;
-    const isOld = ageOf(part, retaining.now);
-    const due = retaining.retention.filter(isOld).map((rule) => keyOf(rule, retaining));
-    const isDue = place !== '' && digest !== '' && due.some((key) => !applied.split(' ').includes(key));
-    if (isDue) removed.push(...(await retainPart(keeping, part, { ...retaining, applied: due.join(' ') })));
+    const due = dueRules(part, retaining, counted);
+    if (dueRules(part, retaining, now).length > due.length) refusal ??= clockError(now);
+    if (due.length === 0) continue;
+    const shared = isDryRun ? undefined : sharingError(keeping, part.place);
+    refusal ??= shared;
+    if (shared !== undefined) continue;
+    const removed = await retainPart(keeping, part, { ...retaining, counted, applied: due.join(' ') });
+    yield* removed;
+    if (isDryRun || removed.length === 0) continue;
+    // A failure is reported at the end, so that it does not hold up the other parts.
+    await tryToDelete(keeping, part.place);
+    if (archive !== undefined && isArchived(part.place)) await archiveParts(keeping, archive);
   }
-  return removed;
+  if (!isDryRun) await deleteLeftovers(keeping);
+  if (refusal !== undefined) throw refusal;
+}
+
+/** The keys of the rules that apply to a part at a time. Empty if all of them were applied before. */
+function dueRules(part: StoredPart, retaining: Retaining, time: Date): readonly string[] {
+  if (part.place === '' || part.digest === '') return [];
+  const keys = retaining.retention.filter(ageOf(part, time)).map((rule) => keyOf(rule, retaining));
+  return keys.every((key) => part.applied.split(' ').includes(key)) ? [] : keys;
+}
+
+/** The work on one part. */
+interface PartRetaining extends Retaining, Pick<StoredPart, 'applied'> {
+  /** The time that decides how old a part is. */
+  readonly counted: Date;
 }
 
 /** Returns whether even the newest record of a part is older than a rule keeps it. */
@@ -71,20 +92,24 @@ const keyOf = (rule: Retention, { retention, holds }: Retaining): string =>
 const REVOKES = 'revokes';
 
 /** The rule by which a record is removed; undefined if it must stay. */
-function ruleFor(terms: Terms, part: StoredPart, { now, retention, holds }: Retaining): string | undefined {
+function ruleFor(
+  terms: Terms,
+  part: StoredPart,
+  { counted, retention, holds }: PartRetaining,
+): string | undefined {
   const has = (query: Hold): boolean => matches(terms, { ...query, limit: 1 });
   // Nobody can say that a record without a time is old, or that it is not on hold.
   if (terms.time === undefined || holds.some(has)) return undefined;
   // The allow that it revokes may stay for longer, and would count again.
   if (terms.terms.some(({ name }) => name === REVOKES)) return undefined;
   const rules = retention.filter(has);
-  return rules.every(ageOf(part, now)) ? rules[0]?.rule : undefined;
+  return rules.every(ageOf(part, counted)) ? rules[0]?.rule : undefined;
 }
 
 async function retainPart(
   keeping: Keeping,
   part: StoredPart,
-  retaining: Retaining & Pick<StoredPart, 'applied'>,
+  retaining: PartRetaining,
 ): Promise<readonly Removed[]> {
   const { store, origin } = keeping;
   const { first, until } = part;
@@ -111,6 +136,7 @@ async function retainPart(
         isCurrent = isUnchanged(store, part);
         if (!isCurrent) return;
         if (removed.length > 0 && left > 0) copied.publish();
+        if (removed.length > 0) store.upkeep.own(part.place, keeping.folderId);
         store.parts.change({ ...part, applied, ...(removed.length === 0 ? {} : { place, digest }) });
         for (const [rule, numbers] of removed) {
           const removal = { rule, time: now.toISOString(), ranges: rangesOf(numbers) };
@@ -122,24 +148,7 @@ async function retainPart(
   }
   // Another process has archived the part, or removed records from it. The next run goes on with what it left.
   if (!isCurrent) return [];
-  if (!isDryRun && removed.length > 0) await discard(keeping, part);
   return removed.map(([rule, numbers]) => ({ rule, first, until, count: numbers.length }));
-}
-
-/** Deletes the earlier file of a part, wherever it is. If this fails, the ledger no longer knows the file, so the message names it. */
-async function discard({ directory }: Keeping, part: StoredPart): Promise<void> {
-  const place = isLocal(part) ? join(directory, part.place) : part.place;
-  try {
-    if (isLocal(part)) rmSync(place, { force: true });
-    else await (await archiveOf(place)).remove(place);
-  } catch (cause) {
-    const reason = cause instanceof Error ? cause.message : 'it failed';
-    throw new AttestError(
-      'ARCHIVE_UNAVAILABLE',
-      `${JSON.stringify(place)} still has removed records, because it could not be deleted: ${reason}`,
-      { hint: 'delete this file yourself: the ledger does not need it any more', cause },
-    );
-  }
 }
 
 const versionAfter = ({ place }: StoredPart): number =>

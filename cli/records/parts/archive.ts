@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { archiveParts, closeParts } from '../../../attest/index.ts';
+import { archiveParts, closeParts, deleteLeftovers } from '../../../attest/index.ts';
 import { termsOf } from '../../../engine/record/summary.ts';
 import { archiveOfFlag } from '../../../project/ledger/parts.ts';
 import type { Args, Verb } from '../../args.ts';
@@ -32,13 +32,14 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   refuseMore(args, 'records archive');
   const stated = args.text('to');
   const given = stated === undefined ? undefined : archiveOfFlag(stated);
-  const [closed, archived] = await withParts(args, async (keeping, { closeAfterMs, archive }) => {
+  await withParts(args, async (keeping, { closeAfterMs, archive }) => {
     const afterMs = args.has('all') ? Number.NEGATIVE_INFINITY : closeAfterMs;
-    const count = await closeParts(keeping, { now: io.now(), afterMs, termsOf });
+    const closed = await closeParts(keeping, { now: io.now(), afterMs, termsOf });
     const to = given ?? archive;
-    return [count, to === undefined ? 0 : await archiveParts(keeping, to)];
+    const archived = to === undefined ? 0 : await archiveParts(keeping, to);
+    io.out(`${partsText(closed)} closed, ${partsText(archived)} archived\n`);
+    await deleteLeftovers(keeping);
   });
-  io.out(`${partsText(closed)} closed, ${partsText(archived)} archived\n`);
   return 0;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { retainParts } from '../../../attest/index.ts';
+import { adoptArchive, retainParts } from '../../../attest/index.ts';
 import { termsOf } from '../../../engine/record/summary.ts';
 import type { Args, Verb } from '../../args.ts';
 import { oneLine } from '../../escape/log.ts';
@@ -14,9 +14,16 @@ export const recordsRetain: Verb = {
   summary: 'Removes the records that ledger.retention of the Project does not keep any longer.',
   positionals: '',
   details:
-    'Works on closed parts, also in the archive. Their hashes stay, so that the other records can be proved, and records verify names the rule.\nWhat ledger.holds names is kept. serve does the same while it runs.',
+    'Works on closed parts, also in the archive. Their hashes stay, so that the other records can be proved, and records verify names the rule.\nRecords under ledger.holds or legalHold are kept. serve does the same while it runs.',
   flags: {
     'dry-run': { help: 'only say what would be removed' },
+    today: {
+      value: 'YYYY-MM-DD',
+      help: 'confirm the date, after the clock jumped or retention paused for more than two days',
+    },
+    'adopt-archive': {
+      help: 'let this copied, moved or restored state folder delete files that its original archived',
+    },
     ...LEDGER_FLAGS,
   },
   run,
@@ -25,15 +32,37 @@ export const recordsRetain: Verb = {
 async function run(args: Args, io: Io): Promise<ExitCode> {
   refuseMore(args, 'records retain');
   const isDryRun = args.has('dry-run');
-  const removed = await withParts(args, async (keeping, { retention, holds }) => {
-    if (retention.length === 0)
-      throw new UsageError('no rule says what to remove', 'set ledger.retention in the Project');
-    return retainParts(keeping, { now: io.now(), retention, holds, termsOf, isDryRun });
-  });
-  for (const { rule, first, until, count } of removed)
-    io.out(
-      `${isDryRun ? 'would remove' : 'removed'} ${count} of entries ${first} to ${until - 1}: ${oneLine(rule)}\n`,
+  if (isDryRun && args.has('adopt-archive'))
+    throw new UsageError(
+      '--adopt-archive changes the ledger, so it cannot be part of a dry run',
+      'leave out one of the two flags',
     );
-  if (removed.length === 0) io.err('note: nothing is old enough to be removed\n');
+  const [now, today] = [io.now(), args.text('today')];
+  if (today !== undefined) checkToday(today, now);
+  await withParts(args, async (keeping, settings) => {
+    if (settings.retention.length === 0)
+      throw new UsageError('no rule says what to remove', 'set ledger.retention in the Project');
+    if (args.has('adopt-archive')) adoptArchive(keeping);
+    const retaining = { ...settings, now, termsOf, isDryRun, isConfirmed: today !== undefined };
+    let total = 0;
+    for await (const { rule, first, until, count } of retainParts(keeping, retaining)) {
+      total += count;
+      io.out(
+        `${isDryRun ? 'would remove' : 'removed'} ${count} of entries ${first} to ${until - 1}: ${oneLine(rule)}\n`,
+      );
+    }
+    if (total === 0) io.err('note: nothing is old enough to be removed, or it is on hold\n');
+  });
   return 0;
+}
+
+/** Accepts the date that the clock shows in any time zone. @throws {UsageError} */
+function checkToday(today: string, now: Date): void {
+  const dayAt = (hours: number): string =>
+    new Date(now.getTime() + hours * 3_600_000).toISOString().slice(0, 10);
+  if ([-12, 0, 14].map(dayAt).includes(today)) return;
+  throw new UsageError(
+    `--today is ${JSON.stringify(today)}, but the clock shows ${dayAt(0)}`,
+    "give today's date as YYYY-MM-DD, or correct the clock",
+  );
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Closed parts of a ledger: what moved there is found and proved as before, and what rules removed is told apart from what was deleted.
 import { hash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
@@ -9,6 +9,7 @@ import { auditLedger, openFileRows, openReader, type TermsOf } from '../../../at
 import { openFetched } from '../../../attest/ledger/archive/index.ts';
 import { PartAway } from '../../../attest/ledger/file/index.ts';
 import {
+  adoptArchive,
   archiveParts,
   closeParts,
   openKeeping,
@@ -16,6 +17,7 @@ import {
   type Retaining,
   retainParts,
 } from '../../../attest/ledger/parts/index.ts';
+import { tendLedger } from '../../../attest/ledger/tending.ts';
 import { appendTo, newSigner, open, statementBytes, temporaryFolders } from '../fixture.ts';
 
 const folders = temporaryFolders();
@@ -80,16 +82,23 @@ const TESTING = {
   keepMs: 30 * DAY,
 };
 const retain = (day: number, more: Partial<Retaining> = {}): Promise<readonly Removed[]> =>
-  keep((keeping) =>
-    retainParts(keeping, {
+  keep(async (keeping) => {
+    const removals = retainParts(keeping, {
       now: new Date(START + day * DAY),
       retention: [TESTING],
       holds: [],
       termsOf,
       isDryRun: false,
+      isConfirmed: true,
       ...more,
-    }),
-  );
+    });
+    const removed: Removed[] = [];
+    for await (const one of removals) removed.push(one);
+    return removed;
+  });
+const REMOVED = [{ rule: TESTING.rule, first: 0, until: 69, count: 46 }];
+const moveTo = (archive: string): Promise<number> =>
+  keep((keeping) => archiveParts(keeping, { kind: 'folder', directory: archive }));
 
 beforeEach(async () => {
   directory = folders.make();
@@ -232,18 +241,62 @@ describe('retention', () => {
     expect((await bundles())[1]).toBe(before[1]);
   });
 
-  it('names the file that still has removed records if it cannot be deleted', async () => {
+  it('deletes a file later if its archive was not available', async () => {
+    const [archive, away] = [folders.make(), join(folders.make(), 'away')];
     await close(70, 0);
-    const file = join(directory, 'parts', '0-69.sqlite3');
-    const blocking: TermsOf = (payload) => {
-      rmSync(file, { recursive: true, force: true });
-      mkdirSync(join(file, 'in the way'), { recursive: true });
+    await moveTo(archive);
+    const file = join(archive, archivedIn(archive)[0] ?? '');
+    const unmounting: TermsOf = (payload) => {
+      if (existsSync(archive)) renameSync(archive, away);
       return termsOf(payload);
     };
-    await expect(retain(200, { termsOf: blocking })).rejects.toMatchObject({
+    const failure = {
       code: 'ARCHIVE_UNAVAILABLE',
-      message: expect.stringContaining(`${JSON.stringify(file)} still has removed records`),
-    });
+      message: expect.stringContaining(`${JSON.stringify(file)} could not be deleted`),
+    };
+    await expect(retain(200, { termsOf: unmounting })).rejects.toMatchObject(failure);
+    await expect(retain(200)).rejects.toMatchObject(failure);
+    renameSync(away, archive);
+    expect(await retain(200)).toEqual([]);
+    expect(archivedIn(archive)).toEqual([]);
+  });
+
+  it('in a copied folder deletes files of the original only after it has adopted them', async () => {
+    const [archive, original] = [folders.make(), directory];
+    await close(70, 0);
+    await moveTo(archive);
+    directory = folders.make();
+    cpSync(original, directory, { recursive: true });
+    await expect(retain(200)).rejects.toMatchObject({ code: 'ARCHIVE_SHARED' });
+    expect(await bundles()).toEqual(before);
+    await keep(async (keeping) => adoptArchive(keeping));
+    expect(await retain(200, { archive: { kind: 'folder', directory: archive } })).toEqual(REMOVED);
+    expect(archivedIn(archive)).toEqual([expect.stringMatching(/-0-69\.1\.sqlite3$/)]);
+    expect(readdirSync(join(directory, 'parts'))).toEqual([]);
+  });
+
+  it('in a copied folder leaves the original whole if both archived the same part', async () => {
+    const [archive, original, copy] = [folders.make(), directory, folders.make()];
+    await close(70, 0);
+    cpSync(original, copy, { recursive: true });
+    await moveTo(archive);
+    directory = copy;
+    await moveTo(archive);
+    expect(await retain(200)).toEqual(REMOVED);
+    directory = original;
+    expect(await bundles()).toEqual(before);
+  });
+
+  it('removes nothing when the clock jumps ahead, and goes on when the clock is right again', async () => {
+    const archive = { kind: 'folder', directory: folders.make() } as const;
+    const settings = { termsOf, closeAfterMs: 0, archive, retention: [TESTING], holds: [] };
+    const tend = (day: number) => tendLedger(directory, { ...settings, now: new Date(START + day * DAY) });
+    for (const day of [900, 901]) await expect(tend(day)).rejects.toMatchObject({ code: 'RETENTION_CLOCK' });
+    expect(archivedIn(archive.directory)).toHaveLength(1);
+    for (let day = 70; day < 98; day += 2) await tend(day);
+    expect(await bundles()).toEqual(before);
+    await tend(98);
+    expect((await audit()).removed).toEqual([{ rule: TESTING.rule, count: 46 }]);
   });
 
   it('keeps a record that does not say when it was made', async () => {

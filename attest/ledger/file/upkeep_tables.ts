@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the work on old records remembers between two runs. Readers and proofs need none of it.
+import type { DatabaseSync } from 'node:sqlite';
+import { asNumber, asText, statementOf } from './statements.ts';
+
+/** The last look at the clock, in milliseconds of Unix time. */
+export interface ClockReading {
+  /** The time that the clock showed. */
+  readonly shown: number;
+  /** The time without the jumps of the clock. */
+  readonly counted: number;
+}
+
+/** Change these tables only inside `transact`. @throws {AttestError} LEDGER_* from each method */
+export interface UpkeepTables {
+  /** Creates the tables if they are missing. */
+  create(): void;
+  /** The id of the state folder that may delete the file at a place. */
+  ownerOf(place: string): string | undefined;
+  own(place: string, owner: string): void;
+  /** The places of files that have an owner and belong to no part any more. */
+  leftovers(): readonly string[];
+  /** Forgets a file that was deleted. */
+  forget(place: string): void;
+  clock(): ClockReading | undefined;
+  setClock(reading: ClockReading): void;
+}
+
+const TABLES = [
+  'part_file (place TEXT PRIMARY KEY, owner TEXT NOT NULL)',
+  'clock (one INTEGER PRIMARY KEY CHECK (one = 1), shown REAL NOT NULL, counted REAL NOT NULL)',
+];
+
+export function upkeepTables(database: DatabaseSync): UpkeepTables {
+  const of = (sql: string) => statementOf(database, sql);
+  const owner = of('SELECT owner FROM part_file WHERE place = ?');
+  const leftovers = of('SELECT place FROM part_file EXCEPT SELECT place FROM part');
+  const clock = of('SELECT shown, counted FROM clock');
+  const setClock = of('INSERT OR REPLACE INTO clock VALUES (1, ?, ?)');
+  return {
+    create: () => {
+      for (const table of TABLES) of(`CREATE TABLE IF NOT EXISTS ${table} STRICT`).run();
+    },
+    ownerOf: (place) => owner.all(place).map((row) => asText(row['owner']))[0],
+    own: of('INSERT OR REPLACE INTO part_file VALUES (?, ?)').run,
+    leftovers: () => leftovers.all().map(({ place }) => asText(place)),
+    forget: of('DELETE FROM part_file WHERE place = ?').run,
+    clock: () =>
+      clock.all().map(({ shown, counted }) => ({ shown: asNumber(shown), counted: asNumber(counted) }))[0],
+    setClock: ({ shown, counted }) => setClock.run(shown, counted),
+  };
+}
