@@ -3,12 +3,14 @@
 // the log in order. A transaction that needs both rows locks the row of the tree first.
 import { frontierOf, type Hash, positionOf } from '../../log/index.ts';
 import { corrupt } from '../failure.ts';
+import { packNote } from '../file/notes.ts';
 import { type Added, grow, type Log } from '../grow.ts';
 import type { GrowingStore, StoredCheckpoint } from '../store.ts';
 import { numberOf } from './columns.ts';
 import type { Ask, Database, Statement } from './connection.ts';
+import { isStored, nodesIn } from './nodes.ts';
 import type { PackedRow } from './packed.ts';
-import { entriesIn, nodesIn } from './rows.ts';
+import { entriesIn } from './rows.ts';
 
 /** Whatever the server's default is, an acknowledged record must be on its disk. */
 const SYNCHRONOUS: Statement = {
@@ -37,7 +39,7 @@ const LOCK_TREE: Statement = { text: 'SELECT size FROM countersign.tree FOR UPDA
 const ADD_NODES: Statement = {
   text: 'INSERT INTO countersign.node SELECT * FROM unnest($1::bigint[], $2::bytea[])',
 };
-const ADD_CHECKPOINT: Statement = { text: 'INSERT INTO countersign.checkpoint VALUES ($1, $2)' };
+const ADD_CHECKPOINT: Statement = { text: 'INSERT INTO countersign.checkpoint VALUES ($1, $2, $3)' };
 const ADVANCE: Statement = { text: 'UPDATE countersign.tree SET size = $1' };
 /** The number of entries that the tree grows over in one transaction. */
 const BATCH = 1_024;
@@ -145,7 +147,9 @@ function memoryStore(
         return hash;
       },
       addEntry: () => undefined,
-      addNode: (id, hash) => added.nodes.push([positionOf(id), hash]),
+      addNode: (id, hash) => {
+        if (isStored(id)) added.nodes.push([positionOf(id), hash]);
+      },
       addCheckpoint: (checkpoint) => added.checkpoints.push(checkpoint),
     },
   };
@@ -153,6 +157,9 @@ function memoryStore(
 
 async function write(ask: Ask, { nodes, checkpoints }: Grown, size: number): Promise<void> {
   await ask(ADD_NODES, [nodes.map(([position]) => position), bytes(nodes.map(([, hash]) => hash))]);
-  for (const { size: covered, note } of checkpoints) await ask(ADD_CHECKPOINT, [covered, note]);
+  for (const { size: covered, note } of checkpoints) {
+    const packed = packNote(note);
+    await ask(ADD_CHECKPOINT, typeof packed === 'string' ? [covered, packed, null] : [covered, null, packed]);
+  }
   await ask(ADVANCE, [size]);
 }

@@ -3,7 +3,7 @@
 // - ledger.ts opens a ledger, names it and appends.
 // - append.ts adds entries in one commit and grows the tree over them; locks keep the order.
 // - recorder.ts signs and adds the records of a server; growing_worker.ts lets the tree follow.
-// - packed.ts compresses records; rows.ts and columns.ts read; schema.ts has the migrations.
+// - packed.ts compresses records; rows.ts, nodes.ts and columns.ts read; schema.ts has the migrations.
 // - connection.ts is the only file that uses the driver.
 // - uses.ts records which tokens were used, for all servers of the ledger.
 export {

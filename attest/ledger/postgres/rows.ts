@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { unpackNote } from '../file/notes.ts';
 import { neverUsed, type Row, type Rows } from '../reading/rows.ts';
 import type { Identity, StoredCheckpoint } from '../store.ts';
 import { bytesOf, numberOf, textOf } from './columns.ts';
 import type { Ask, Columns, Database, Statement } from './connection.ts';
+import { nodesIn } from './nodes.ts';
 import { packedEntriesIn } from './packed.ts';
 
 const IDENTITY: Statement = { text: 'SELECT origin, created, public_key FROM countersign.identity' };
@@ -14,13 +16,10 @@ const FIRST_SIZE: Statement = { text: 'SELECT size FROM countersign.head' };
 const ENTRIES: Statement = {
   text: 'SELECT number, payload_type, payload, signature, public_key FROM countersign.entry WHERE number >= $1 AND number < $2 ORDER BY number',
 };
-const NODES: Statement = {
-  text: 'SELECT position, hash FROM countersign.node WHERE position = ANY($1::bigint[])',
-};
-const LAST: Statement = { text: 'SELECT size, note FROM countersign.checkpoint ORDER BY size DESC LIMIT 1' };
-const AFTER: Statement = {
-  text: 'SELECT size, note FROM countersign.checkpoint WHERE size > $1 ORDER BY size LIMIT $2',
-};
+const CHECKPOINTS =
+  'SELECT *, (SELECT origin FROM countersign.identity) AS origin FROM countersign.checkpoint';
+const LAST: Statement = { text: `${CHECKPOINTS} ORDER BY size DESC LIMIT 1` };
+const AFTER: Statement = { text: `${CHECKPOINTS} WHERE size > $1 ORDER BY size LIMIT $2` };
 
 /** The rows of a ledger in PostgreSQL; closing them closes the database. */
 export function rowsOver(database: Database): Rows {
@@ -67,16 +66,6 @@ export const entriesIn = async (ask: Ask, from: number, to: number): Promise<rea
 const plainEntriesIn = async (ask: Ask, from: number, to: number): Promise<readonly Row[]> =>
   (await ask(ENTRIES, [from, to])).map(rowOf);
 
-/** The stored nodes, by position. */
-export async function nodesIn(
-  ask: Ask,
-  positions: readonly number[],
-): Promise<ReadonlyMap<number, Uint8Array>> {
-  if (positions.length === 0) return new Map();
-  const rows = await ask(NODES, [positions]);
-  return new Map(rows.map(({ position, hash }) => [numberOf(position), bytesOf(hash)]));
-}
-
 const rowOf = (row: Columns): Row => ({
   number: numberOf(row['number']),
   payloadType: textOf(row['payload_type']),
@@ -85,7 +74,8 @@ const rowOf = (row: Columns): Row => ({
   publicKey: bytesOf(row['public_key']),
 });
 
-const checkpointOf = (row: Columns): StoredCheckpoint => ({
-  size: numberOf(row['size']),
-  note: textOf(row['note']),
-});
+function checkpointOf(row: Columns): StoredCheckpoint {
+  const size = numberOf(row['size']);
+  const stored = row['note'] === null ? bytesOf(row['packed']) : textOf(row['note']);
+  return { size, note: unpackNote(stored, { origin: textOf(row['origin']), size }) };
+}

@@ -32,10 +32,11 @@ export const MIGRATIONS: readonly string[] = [
   INSERT INTO countersign.tree SELECT true, size FROM countersign.log;
   CREATE TRIGGER only_grows BEFORE DELETE OR TRUNCATE ON countersign.tree FOR EACH STATEMENT EXECUTE FUNCTION countersign.refuse();
   `,
-  // New records are packed. The rows of `entry` stay as they are, so this takes a moment whatever their number.
+  // New records and checkpoints are packed. The rows of `entry` stay as they are, so this takes a moment whatever their number.
   `
   CREATE TABLE countersign.dictionary (id bytea PRIMARY KEY, since bigint NOT NULL, packed bytea NOT NULL);
   CREATE TABLE countersign.records (first bigint PRIMARY KEY CHECK (first >= 0), count integer NOT NULL CHECK (count > 0), dictionary bytea NOT NULL, packed bytea NOT NULL);
+  ALTER TABLE countersign.checkpoint ALTER note DROP NOT NULL, ADD packed bytea;
   ALTER TABLE countersign.records ALTER packed SET STORAGE EXTERNAL;
   CREATE TRIGGER append_only BEFORE UPDATE OR DELETE OR TRUNCATE ON countersign.dictionary FOR EACH STATEMENT EXECUTE FUNCTION countersign.refuse();
   CREATE TRIGGER append_only BEFORE UPDATE OR DELETE OR TRUNCATE ON countersign.records FOR EACH STATEMENT EXECUTE FUNCTION countersign.refuse();
