@@ -45,8 +45,9 @@ const FORMAT = 1;
 const MAX_BYTES = 512 * 1024 * 1024;
 const TIMEOUT_MS = 7_500;
 
+// Earlier versions made `item` WITHOUT ROWID, where each row above 1 kB takes a page of its own. The same statements work on both.
 const SCHEMA = `
-  CREATE TABLE item (kind TEXT NOT NULL, digest TEXT NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (kind, digest)) STRICT, WITHOUT ROWID;
+  CREATE TABLE item (kind TEXT NOT NULL, digest TEXT NOT NULL, bytes BLOB NOT NULL, PRIMARY KEY (kind, digest)) STRICT;
   CREATE TABLE kept (number INTEGER PRIMARY KEY, digest TEXT NOT NULL, environment TEXT, time TEXT NOT NULL) STRICT;
   CREATE INDEX kept_digest ON kept (digest);
   PRAGMA user_version = ${FORMAT};`;
