@@ -10,13 +10,14 @@ import { isDefinition, readCustomKinds } from '../engine/schema/index.ts';
 import { openYamlReader, type YamlReader } from '../engine/toolchain/yaml.ts';
 import { acceptedIn } from '../project/accepted.ts';
 import type { BundleSettings } from '../project/bundles/settings.ts';
-import { objectsIn, withOthers } from '../project/discover/documents.ts';
+import { withOthers } from '../project/discover/documents.ts';
 import { readAll } from '../project/discover/paths.ts';
 import { placed } from '../project/discover/place.ts';
 import { withPlaces } from '../project/discover/places.ts';
 import { withReading } from '../project/discover/reading.ts';
 import { schemaOf } from '../project/discover/schema.ts';
 import type { ReadSources } from '../project/discover/sources.ts';
+import { objectsBesideDockerfiles, withTypedFiles } from '../project/discover/typed_files.ts';
 import type { Host, Teller } from '../project/host.ts';
 import { findInstallation } from '../project/installation.ts';
 import { type Prepared, prepare } from '../project/policies/prepare.ts';
@@ -53,12 +54,11 @@ export async function checkManifests(options: CheckOptions): Promise<Decision> {
 
 async function judge(inputs: ReadSources, frame: Frame): Promise<Decision> {
   const { options, found, environment, host, reader } = frame;
-  const { documents: own, unread } = objectsIn(inputs, reader);
+  const { documents: own, unread } = objectsBesideDockerfiles(inputs, reader);
   const prepared = await prepareRules(frame);
-  const read = withOthers({ inputs, all: own, unread }, prepared.rules.policies, {
-    reader,
-    isSigned: false,
-  });
+  const { policies } = prepared.rules;
+  const how = { reader, isSigned: false };
+  const read = withOthers(withTypedFiles({ inputs, all: own, unread }, policies, how), policies, how);
   const { all } = read;
   const { sources, warnings, unstable } = read.inputs;
   for (const text of [...warnings, ...prepared.warnings]) host.warn(text);
@@ -77,7 +77,7 @@ async function judge(inputs: ReadSources, frame: Frame): Promise<Decision> {
   const change = { phase: 'check', operation: 'CREATE', documents, sources, ...facts } as const;
   const time = host.now();
   const judged = openJudge(rules).review(change, { time, id: uuidv7(time) });
-  const decision = withUnread(withUnstable(judged, unstable).decision, unread);
+  const decision = withUnread(withUnstable(judged, unstable).decision, read.unread);
   const complete = await withPlaces(decision, { sources, documents: all });
   if (found === undefined || environment === undefined) return complete;
   const accepted = acceptedIn({ decision: complete, documents }, environment, { found, reader, io: host });

@@ -10,10 +10,11 @@ import { type EnvironmentRules, openJudge } from '../../engine/review/index.ts';
 import { codesOf } from '../../engine/review/rules.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
-import { type JudgedObjects, objectsIn, withOthers } from '../../project/discover/documents.ts';
+import { type JudgedObjects, withOthers } from '../../project/discover/documents.ts';
 import { withPlaces } from '../../project/discover/places.ts';
 import { lazyRenderer } from '../../project/discover/renderer.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
+import { objectsBesideDockerfiles, withTypedFiles } from '../../project/discover/typed_files.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import { type Prepared, prepare } from '../../project/policies/prepare.ts';
@@ -103,10 +104,9 @@ async function judgeWith(
 
   const read = await readObjects(check);
   const prepared = await loadRules(check, read);
-  const objects = await placeObjects(
-    check,
-    withOthers(read, prepared.rules.policies, { reader, isSigned: isSigned(settings) }),
-  );
+  const { policies } = prepared.rules;
+  const how = { reader, isSigned: isSigned(settings) };
+  const objects = await placeObjects(check, withOthers(withTypedFiles(read, policies, how), policies, how));
   const origin = originOf(objects, args, io);
   const claims = await claimsFor(objects.documents, check, io);
   const { warn, note } = hostOf(io);
@@ -158,7 +158,7 @@ async function readObjects({ settings, environment, io, renderer }: Check): Prom
   const inputs = running ?? (await withProgress(io, 'reading', () => readInputs(args, io, how)));
   if (isSigned(settings)) await refuseUnstable(inputs);
   const { documents, unread } = await withProgress(io, 'reading manifests', (onProgress) =>
-    objectsIn(inputs, reader, onProgress),
+    objectsBesideDockerfiles(inputs, reader, onProgress),
   );
   const [first] = unread;
   if (isSigned(settings) && first !== undefined) throw first;

@@ -4,11 +4,12 @@ import { join, relative, resolve } from 'node:path';
 import type { Environment } from '../../engine/context/project.ts';
 import { sinceThen } from '../../engine/decide/since.ts';
 import { type Change, EngineError, type Judgement, type Location } from '../../engine/index.ts';
-import { type Document, readDocuments, type Source } from '../../engine/manifest/index.ts';
+import type { Document } from '../../engine/manifest/index.ts';
 import type { Claims } from '../../engine/policy/input.ts';
 import { type EnvironmentRules, openJudge } from '../../engine/review/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
+import { objectsBesideDockerfiles, withTypedFiles } from '../../project/discover/typed_files.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { Args } from '../args.ts';
 import type { Io } from '../io.ts';
@@ -46,7 +47,7 @@ export async function judgeSince(
     const inputs = await inputsThen(environment, earlier, frame);
     if (inputs === undefined) return judgement;
     const { sources } = inputs;
-    const documents = documentsThen(sources, frame);
+    const documents = documentsThen(inputs, earlier, frame);
     if (documents.length === 0) return judgement;
     const proved = await frame.claimsFor(documents);
     const { decision } = openJudge(frame.rules).review(
@@ -68,14 +69,30 @@ export async function judgeSince(
 }
 
 /** The earlier objects. Empty if there were none, for example if the folder held only files of countersign. */
-function documentsThen(sources: readonly Source[], { placed, setting }: EarlierFrame): readonly Document[] {
+function documentsThen(
+  inputs: ReadSources,
+  earlier: Earlier,
+  { placed, rules, setting: { reader } }: EarlierFrame,
+): readonly Document[] {
   try {
-    return placed(readDocuments(sources, setting.reader));
+    const { documents, unread } = objectsBesideDockerfiles(inputs, reader);
+    if (unread[0] !== undefined) throw unread[0];
+    const { all } = withTypedFiles({ inputs, all: documents, unread }, rules.policies, {
+      reader,
+      isSigned: false,
+    });
+    // A file is identified by its path, so it gets the path that it has today.
+    return placed(
+      all.map((one) => (one.fileType === undefined ? one : { ...one, file: pathNow(one.file, earlier) })),
+    );
   } catch (error) {
     if (error instanceof EngineError && error.code === 'INPUT_EMPTY') return [];
     throw error;
   }
 }
+
+const pathNow = (path: string, { base, folder }: Earlier): string =>
+  relative('.', join(base, relative(folder, path)));
 
 async function inputsThen(
   environment: Environment | undefined,
@@ -91,8 +108,7 @@ async function inputsThen(
     mayLack: true,
     namesObjects: true as const,
     folder: pathThen('.', earlier),
-    isExcluded: (path: string) =>
-      isExcluded(relative('.', join(earlier.base, relative(earlier.folder, path)))),
+    isExcluded: (path: string) => isExcluded(pathNow(path, earlier)),
   };
   if (!existsSync(frame.folder)) return undefined;
   try {

@@ -9,6 +9,7 @@ import schema from './predicates.schema.json' with { type: 'json' };
 import { provenanceV1, provenanceV02 } from './provenance.ts';
 import { cyclonedx, spdx } from './sbom.ts';
 import { simpleResult, summaryV1 } from './verification.ts';
+import { cyclonedxStatements, openvex } from './vex.ts';
 import { formOf, scanRecord, scanReport } from './vulnerabilities.ts';
 
 type Reader = (predicate: unknown) => JsonObject | undefined;
@@ -82,6 +83,13 @@ const READERS: ReadonlyMap<string, Reader> = new Map<string, Reader>([
   ),
   ...['', '/v1.4', '/v1.5', '/v1.6', '/v1.7'].map(
     (version) => [`https://cyclonedx.org/bom${version}`, unwrapped(shaped('cyclonedx', cyclonedx))] as const,
+  ),
+  [
+    'https://cyclonedx.org/vex',
+    shaped('cyclonedx', (bom) => ({ kind: 'vex', statements: cyclonedxStatements(bom) ?? [] })),
+  ],
+  ...['', '/v0.0.1', '/v0.2.0'].map(
+    (version) => [`https://openvex.dev/ns${version}`, shaped('openvex', openvex)] as const,
   ),
   ['https://cosign.sigstore.dev/attestation/vuln/v1', vulnerabilities],
   ['https://in-toto.io/attestation/vulns/v0.1', vulnerabilities],

@@ -2,6 +2,7 @@
 import { listAt, textAt } from '../../attest/members.ts';
 import type { JsonObject } from '../manifest/document.ts';
 import { known, timeAt } from './member.ts';
+import { cyclonedxStatements } from './vex.ts';
 
 /** Words that SPDX uses for a missing value. */
 const NOTHING: ReadonlySet<string> = new Set(['NOASSERTION', 'NONE']);
@@ -43,6 +44,7 @@ export function cyclonedx(predicate: unknown): JsonObject {
     name: textAt(predicate, 'metadata', 'component', 'name'),
     createdAt: timeAt(predicate, 'metadata', 'timestamp'),
     packages: listAt(predicate, 'components').flatMap(components),
+    statements: cyclonedxStatements(predicate),
   });
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What must stay the same, so that a finding of today is the finding of an earlier state.
 import { type Document, member } from '../manifest/index.ts';
+import { objectOf } from '../record/set.ts';
 import { type Finding, objectId } from './finding.ts';
 import { substanceOf, valueAt } from './inherited.ts';
 
@@ -16,8 +17,8 @@ export const keyOf = ({ rule, object, path, message }: Finding): string =>
 export function byObject(documents: readonly Document[]): ReadonlyMap<string, readonly Document[]> {
   const found = new Map<string, Document[]>();
   for (const document of documents) {
-    if (document.id === undefined) continue;
-    const id = objectId(document.id);
+    if ((document.id ?? document.fileType) === undefined) continue;
+    const id = objectId(objectOf(document));
     found.set(id, [...(found.get(id) ?? []), document]);
   }
   return found;

@@ -24,7 +24,7 @@ export function sinceThen(decision: Decision, now: readonly Document[], before: 
     const id = objectId(finding.object);
     const past = was.get(id) ?? [];
     // Several files may contain an object with the same id, for example for several clusters. Each of them needs an unchanged counterpart.
-    // A document that is not a Kubernetes object has no id, so there is nothing to compare.
+    // A document that is neither an object nor a file of a known type has no id, so there is nothing to compare.
     return (is.get(id) ?? []).every((present) => past.some((one) => isCauseKept(finding, one, present)));
   };
   const findings = decision.findings.map((finding) =>

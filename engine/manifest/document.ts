@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { EngineError, type Location } from '../error.ts';
+import type { FileType } from './files/type.ts';
 
 /** Any JSON value. An object may have the key `__proto__`, so only own members may be read. */
 export type JsonValue = null | boolean | number | string | readonly JsonValue[] | JsonObject;
@@ -20,6 +21,8 @@ export interface Source {
   readonly trace?: Trace;
   /** Set if the file was found in a folder that the user passed. Countersign skips its own files there. */
   readonly isFound?: true;
+  /** The metadata of SOPS that rendering has removed from Secrets, by the JSON of their ids. */
+  readonly sops?: ReadonlyMap<string, JsonValue>;
 }
 
 /** A value of a rendered object, with its place in the stream. */
@@ -68,6 +71,12 @@ export interface Document {
   readonly remarks?: readonly Remark[];
   /** Set for a file that is not meant to hold a Kubernetes object. Only rules for any file judge it. */
   readonly isOther?: true;
+  /** Set for a file that native rules judge by its type. Nobody applies it to a cluster, so the set of objects does not list it. */
+  readonly fileType?: FileType;
+  /** The metadata of SOPS that rendering has removed from this Secret. It is not applied, but native rules judge it. */
+  readonly sops?: JsonValue;
+  /** Set for a Secret from a record of a version that denied everything encrypted by SOPS. */
+  readonly isSopsDenied?: true;
   /** Set if each access to `json` and `value` may read the file again. Access such documents in the order of their files. */
   readonly isHeld?: true;
   /**

@@ -98,6 +98,7 @@ class Held implements Document {
   readonly pointer: string;
   declare readonly range?: readonly [start: number, end: number];
   declare readonly remarks?: readonly Remark[];
+  declare readonly sops?: JsonValue;
   readonly #contentAt: (at: number) => Content;
   readonly #at: number;
 
@@ -117,7 +118,7 @@ class Held implements Document {
   };
 
   constructor(
-    { file, line, index, pointer, range, remarks }: Omit<Document, keyof Content>,
+    { file, line, index, pointer, range, remarks, sops }: Omit<Document, keyof Content>,
     id: ObjectId | undefined,
     contentAt: (at: number) => Content,
     at: number,
@@ -129,6 +130,7 @@ class Held implements Document {
     this.pointer = pointer;
     if (range !== undefined) this.range = range;
     if (remarks !== undefined) this.remarks = remarks;
+    if (sops !== undefined) this.sops = sops;
     this.#contentAt = contentAt;
     this.#at = at;
     Object.defineProperties(this, Held.#accessors);

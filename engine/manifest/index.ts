@@ -28,6 +28,16 @@ export {
   textMember,
 } from './document.ts';
 export { FILE_MAX_BYTES } from './encoding.ts';
+export {
+  FILE_TYPES,
+  type FileType,
+  fileContent,
+  fileTypeOfName,
+  fileTypeOfText,
+  fileTypeOfValue,
+  isFileType,
+  readDockerfile,
+} from './files/index.ts';
 export { withContent } from './held.ts';
 export { distinctImages, type Embedded, type Image, imagesOf, workloadOf } from './image.ts';
 export { locate, stepsOf, trailOf, type ValuePlace, withOrigin } from './locate.ts';

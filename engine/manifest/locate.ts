@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { at, listAt } from '../../attest/members.ts';
 import type { Location } from '../error.ts';
 import { contentAt, placeOfObject } from './beginning.ts';
 import type { Document, Source } from './document.ts';
@@ -15,10 +16,16 @@ import type { TreeEntry, TreeNode } from './syntax.ts';
  */
 export function locate(source: Source, document: Document, pointer: string): Location {
   const steps = stepsOf(document.pointer + pointer);
+  if (document.fileType === 'dockerfile')
+    return { file: source.name, ...placeOfInstruction(document, steps) };
   const place =
     (steps.length === 0 ? placeOfObject(source.bytes, document) : undefined) ??
     placeInTree(source.bytes, document, steps);
   return withOrigin({ file: source.name, ...place }, source);
+}
+
+function placeOfInstruction({ value }: Document, [, index]: readonly string[]): Place {
+  return { line: Number(at(listAt(value, 'instructions')[Number(index)], 'line') ?? 1), column: 1 };
 }
 
 function placeInTree(bytes: Uint8Array, { range }: Document, steps: readonly string[]): Place {

@@ -207,10 +207,12 @@ function documentsOf(source: Source, section: YamlSection, index: number): reado
   const file = source.name;
   const value: JsonValue = parseJson(utf8.decode(section.json));
   if (typeof value !== 'object') throw noCollection(source, section);
+  const id = idOf(value);
+  const sops = source.sops?.get(JSON.stringify(id));
   const document = {
     json: section.json,
     value,
-    id: idOf(value),
+    id,
     file,
     line: section.startLine,
     index,
@@ -218,7 +220,7 @@ function documentsOf(source: Source, section: YamlSection, index: number): reado
     range,
   };
   try {
-    const documents = flatten(document);
+    const documents = flatten(sops === undefined ? document : { ...document, sops });
     documents.forEach(refuseUnlistable);
     return documents;
   } catch (error) {

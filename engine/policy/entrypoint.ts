@@ -18,9 +18,10 @@ export const reference = (path: readonly string[]): string =>
  * Empty sets are left out. A result of the wrong type (`deny := true`) differs from the empty set, so it is returned
  * and then refused, never taken for a pass.
  */
-function ruleOf(entry: Entry): string {
+function ruleOf(entry: Entry, _index: number, entries: readonly Entry[]): string {
   return [
     `${entry.rule.style}[${JSON.stringify(entry.key)}] := value if {`,
+    ...fileCondition(entry.rule, entries),
     `\tvalue := ${expressionOf(entry)}`,
     '\tvalue != set()',
     '}',
@@ -29,6 +30,13 @@ function ruleOf(entry: Entry): string {
 
 /** Writes the Rego expression that evaluates an entry with the parameters of its rule. */
 export const expressionOf = ({ path, rule }: Entry): string => `${reference(path)}${withParameters(rule)}`;
+
+/** Keeps rules for files and rules for objects apart. A policy without rules for files never gets a file, and needs no condition. */
+function fileCondition({ style, fileTypes }: Rule, entries: readonly Entry[]): readonly string[] {
+  if (fileTypes !== undefined) return [`\tinput.file.type in ${JSON.stringify(fileTypes)}`];
+  const isMixed = style === 'native' && entries.some(({ rule }) => rule.fileTypes !== undefined);
+  return isMixed ? ['\tnot input.file'] : [];
+}
 
 /** Optional parameters need a default here. A reference to missing parameters would be undefined, and the whole rule with it. */
 function withParameters(rule: Rule): string {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Operation, Phase } from '../decide/decision.ts';
-import { type Document, type Image, member, workloadOf } from '../manifest/index.ts';
+import { type Document, fileContent, type Image, isObject, member, workloadOf } from '../manifest/index.ts';
+import { canonicalText } from '../record/canonical.ts';
 import { reduceSecret } from '../record/secret.ts';
 import type { Style } from './rule.ts';
 
@@ -35,7 +36,8 @@ const encoder = new TextEncoder();
  * DELETE, the document is `oldObject`.
  */
 export function nativeInput(document: Document, frame: InputFrame): Uint8Array {
-  const object = reduceSecret(document);
+  if (document.fileType !== undefined) return fileInput(document, frame);
+  const object = reduceSecret(withSops(document));
   const isDelete = frame.operation === 'DELETE';
   const oldObject = isDelete ? object : frame.oldObject;
   const { images, embedded } = isDelete ? { images: [] } : workloadOf(document);
@@ -64,6 +66,25 @@ export function setInput(
     ...objects.flatMap((object, index) => (index === 0 ? [object] : [',', object])),
     `],"operation":"${operation}","phase":"${phase}"}`,
   ]);
+}
+
+/** Builds the input of a native rule for files, which has `file` instead of `object`. */
+function fileInput(document: Document, { context, operation, phase }: InputFrame): Uint8Array {
+  const file = canonicalText({
+    content: fileContent(document),
+    name: document.file,
+    type: document.fileType ?? '',
+  });
+  return join([
+    `{"apiVersion":"${VERSION}","context":${context},"file":${file}`,
+    `,"images":[],"kind":"Input","operation":"${operation}","phase":"${phase}"}`,
+  ]);
+}
+
+/** Gives a rendered Secret its metadata of SOPS back, so that rules can check the recipients. */
+function withSops(document: Document): Document {
+  const { sops, value } = document;
+  return sops === undefined || !isObject(value) ? document : { ...document, value: { ...value, sops } };
 }
 
 /** Returns only claims about images of this object, because claims about other images say nothing about it. */

@@ -2,6 +2,7 @@
 import { at, isRecord, type Members, textAt, textsAt } from '../../attest/members.ts';
 import type { Severity } from '../decide/finding.ts';
 import { EngineError, type Problem } from '../error.ts';
+import { FILE_TYPES, isFileType } from '../manifest/index.ts';
 import type { RegoAnnotation, RegoModuleInfo } from '../toolchain/rego.ts';
 import type { Rule } from './rule.ts';
 
@@ -70,6 +71,7 @@ export function nativeRule(module: RegoModuleInfo, code: string): Rule {
     severity: found.severity,
     controls: found.controls ?? [],
     ...rest(found),
+    ...fileTypesOf(module),
   };
 }
 
@@ -147,6 +149,16 @@ function badPhase(annotation: RegoAnnotation | undefined): string[] {
   return stated === undefined || isPhase(stated)
     ? []
     : [`metadata "custom.acts_at" must be admission or check: ${JSON.stringify(stated)}`];
+}
+
+/** Reads `custom.file_types`. A misspelt type must be refused, because the rule would never run. */
+function fileTypesOf(module: RegoModuleInfo): Pick<Rule, 'fileTypes'> {
+  const stated = at(annotationOf(module), 'custom', 'file_types');
+  if (stated === undefined) return {};
+  if (Array.isArray(stated) && stated.length > 0 && stated.every(isFileType)) return { fileTypes: stated };
+  throw metadataError(module, [
+    `metadata "custom.file_types" must list some of ${FILE_TYPES.join(', ')}: ${JSON.stringify(stated)}`,
+  ]);
 }
 
 /** Whether the date exists. JavaScript alone would accept February 30th and read it as a day in March. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Severity } from '../decide/finding.ts';
+import type { FileType } from '../manifest/index.ts';
 
 /**
  * The program that a rule is written for, which determines its `input`. `native` rules get the input of Countersign.
@@ -37,6 +38,8 @@ export interface Rule {
   readonly actsAt?: 'admission' | 'check';
   /** The kinds of objects that a rule over a set needs. Absent if it needs all. */
   readonly kinds?: readonly string[];
+  /** The types of files that a native rule judges instead of Kubernetes objects. */
+  readonly fileTypes?: readonly FileType[];
   /** JSON Schema of `input.parameters`. Absent if the rule takes none. */
   readonly parameters?: unknown;
 }

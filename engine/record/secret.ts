@@ -15,12 +15,24 @@ const SOPS = /^ENC\[AES256_GCM,data:[A-Za-z0-9+/=]*,iv:[A-Za-z0-9+/=]+,tag:[A-Za
 
 export const isEncrypted = (text: string): boolean => SOPS.test(text);
 
+/** The mask that rendering puts in the place of an encrypted value, a variable of Flux, and a placeholder of Argo CD's Vault plugin. */
+const PLACEHOLDER = /^(?:\*\*SOPS\*\*|\{"mask":"\*\*SOPS\*\*"\}|\$\{\w+\}|<path:[\w/.-]+#[\w.#-]+>)$/;
+
+/** Whether a value, plain or in base64, only stands for a secret that is filled in later. */
+export function isPlaceholder(text: string): boolean {
+  const decoded = Buffer.from(text, 'base64');
+  return (
+    PLACEHOLDER.test(text) || (PLACEHOLDER.test(decoded.toString()) && decoded.toString('base64') === text)
+  );
+}
+
 /** Describes a secret value for native rules, which see only its class and length. */
 function shapeOf(value: JsonValue, encoded: boolean): JsonValue {
   if (typeof value !== 'string') return { class: 'malformed', length: 0 };
   if (isEncrypted(value)) return { class: 'encrypted', length: value.length };
   const length = encoded ? Buffer.from(value, 'base64').length : Buffer.byteLength(value);
-  return { class: length === 0 ? 'empty' : encoded ? 'base64' : 'text', length };
+  const shape = { class: length === 0 ? 'empty' : encoded ? 'base64' : 'text', length };
+  return isPlaceholder(value) ? { ...shape, placeholder: true } : shape;
 }
 
 function shapesOf(values: JsonValue | undefined, encoded: boolean): JsonValue {

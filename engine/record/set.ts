@@ -42,7 +42,7 @@ export interface Listing {
 /**
  * Lists the objects of a change in lines `<hex>  <id>` (`-  <id>` for a delete), ordered by the bytes of the id. An object that occurs twice
  * is listed twice, so that a listing never hides one; a record refuses it (`refuseDuplicates`). Objects of the group `countersign.dev`
- * describe the set and are not listed.
+ * describe the set and are not listed. Neither are files such as pipelines and scan reports.
  * @throws {EngineError} INPUT_SHAPE if the name of an object could forge a line
  */
 export function listSet(
@@ -65,7 +65,8 @@ export function listSet(
   return { entries, listing, digest: hash('sha256', listing, 'hex') };
 }
 
-const isListed = ({ id }: Document): boolean => groupOf(id?.apiVersion ?? '') !== OWN_GROUP;
+const isListed = ({ id, fileType }: Document): boolean =>
+  fileType === undefined && groupOf(id?.apiVersion ?? '') !== OWN_GROUP;
 
 /** The digest of an object in its listing. The digest is cached, so that `listSet` does not need the content of the object later. */
 export const listedDigest = (document: Document): string | undefined =>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { parseJson } from '../../attest/parse.ts';
 import { EngineError, type Location } from '../error.ts';
+import type { Source } from '../manifest/index.ts';
 
 /** One file that is sent to the program; `given` marks a file from `--set-file`. */
 export interface Part {
@@ -90,6 +92,7 @@ export interface RenderAnswer {
   /** Objects that templates tried to look up in the cluster. */
   readonly lookups: readonly string[];
   readonly stream: Uint8Array;
+  readonly sops?: Source['sops'];
 }
 
 const LENGTH_BYTES = 4;

@@ -345,8 +345,9 @@ async function twice(rendering: SourceRendering, { frame, thread }: RenderTools)
   };
 }
 
-const sourceOf = (name: string, { stream, origins }: RenderAnswer, nameOf: NameOf): Source => ({
+const sourceOf = (name: string, { stream, origins, sops }: RenderAnswer, nameOf: NameOf): Source => ({
   name,
   bytes: stream,
+  ...(sops === undefined ? {} : { sops }),
   origins: origins.map(({ line, path }) => ({ line, file: nameOf(path) })),
 });

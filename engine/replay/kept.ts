@@ -9,6 +9,7 @@ import type { Finding, Severity } from '../decide/finding.ts';
 import type { Enforcement } from '../decide/findings.ts';
 import { EngineError } from '../error.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
+import { type FileType, fileContent } from '../manifest/index.ts';
 import type { ChangeOrigin } from '../people/approval.ts';
 import type { Standing } from '../people/standing.ts';
 import { isNative } from '../policy/rule.ts';
@@ -18,6 +19,7 @@ import { isSecret } from '../record/secret.ts';
 import type { Change, Kept, Requester } from '../review/change.ts';
 import { oldOf } from '../review/earlier.ts';
 import type { EnvironmentRules, JudgedEnvironment } from '../review/rules.ts';
+import { isSopsSecret } from '../review/sops.ts';
 import { maskSecret } from './mask.ts';
 
 const API_VERSION = 'countersign.dev/v1alpha1';
@@ -60,6 +62,10 @@ interface KeptDocument {
   readonly index: number;
   readonly pointer: string;
   readonly remarks?: readonly Remark[];
+  readonly fileType?: FileType;
+  readonly sops?: JsonValue;
+  /** Set for a Secret of SOPS. Absent in inputs of earlier versions, which denied such a Secret. */
+  readonly isSops?: true;
 }
 
 interface Written {
@@ -115,8 +121,9 @@ export function keep({ change, rules, decision, unmapped }: Judged): Kept {
   const bytes = new TextEncoder().encode(JSON.stringify(written));
   const values = [...change.documents.map(({ value }) => value), ...(old === undefined ? [] : [old.value])];
   const seesValues = rules.policies.some(({ styles }) => !styles.every(isNative));
+  const hasFiles = change.documents.some(({ fileType }) => fileType !== undefined);
   const because: Unrepeatable[] = [
-    ...(seesValues && values.some(isSecret) ? (['secret-values'] as const) : []),
+    ...(seesValues && (values.some(isSecret) || hasFiles) ? (['secret-values'] as const) : []),
     ...(decision.findings.some(isHidden) ? (['hidden-path'] as const) : []),
     ...((rules.schema?.references ?? []).length > 0 ? (['custom-kinds'] as const) : []),
   ];
@@ -158,7 +165,11 @@ function keptRules(
 }
 
 const keepDocument = (document: Document): KeptDocument => ({
-  json: textOf(maskSecret(document)),
+  ...(document.fileType === undefined
+    ? { json: textOf(maskSecret(document)) }
+    : { json: JSON.stringify(fileContent(document)), fileType: document.fileType }),
+  ...(document.sops === undefined ? {} : { sops: document.sops }),
+  ...(isSopsSecret(document.value) ? { isSops: true } : {}),
   ...(document.id === undefined ? {} : { id: document.id }),
   file: document.file,
   line: document.line,
@@ -221,7 +232,8 @@ export function readKept(bytes: Uint8Array): KeptInput {
 const isWritten = (value: unknown): value is Written =>
   at(value, 'apiVersion') === API_VERSION && at(value, 'kind') === 'KeptInput';
 
-function documentOf({ json, id, ...place }: KeptDocument): Document {
+function documentOf({ json, id, isSops, ...place }: KeptDocument): Document {
   const value: JsonValue = parseJson(json);
-  return { ...place, json: Buffer.from(json), value, id };
+  const document = { ...place, json: Buffer.from(json), value, id };
+  return isSops === undefined && isSopsSecret(value) ? { ...document, isSopsDenied: true } : document;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Document, JsonObject, JsonValue } from '../manifest/document.ts';
 import { isObject } from '../manifest/document.ts';
-import { isEncrypted, isSecret, withoutLastApplied } from '../record/secret.ts';
+import { isEncrypted, isPlaceholder, isSecret, withoutLastApplied } from '../record/secret.ts';
 
 /**
  * Replaces every value of a Secret by one of the same length and class, and returns the JSON bytes of the object. Native rules, digests and the
@@ -20,13 +20,13 @@ export function maskSecret({ json, value }: Pick<Document, 'json' | 'value'>): U
   );
 }
 
-/** Masks values. An encrypted value stays. A malformed value keeps its shape but loses its texts and numbers. */
+/** Masks values. Encrypted values and placeholders stay. A malformed value keeps its shape but loses its texts and numbers. */
 function masked(value: JsonValue | undefined, mask: (text: string) => string): JsonValue {
   if (!isObject(value)) return emptied(value);
   const members: JsonObject = Object.fromEntries(
     Object.entries(value).map(([key, item]) => {
       if (typeof item !== 'string') return [key, emptied(item)];
-      return [key, isEncrypted(item) ? item : mask(item)];
+      return [key, isEncrypted(item) || isPlaceholder(item) ? item : mask(item)];
     }),
   );
   return members;

@@ -93,7 +93,9 @@ export interface Change {
 export function replayInstead(record: Replayable, instead: Instead, label: string): Change {
   const { rules, change } = readKept(record.kept);
   // New policies see everything that this version reads, even in an old record.
-  const documents = change.documents.map(({ isReadAsBefore: _, ...document }) => document);
+  const documents = change.documents.map(
+    ({ isReadAsBefore: _, isSopsDenied: _denied, ...document }) => document,
+  );
   const kept = { rules, change: { ...change, documents } };
   const { decision } = record;
   const now = judgeAgain(kept, decision, instead).decision;

@@ -7,14 +7,15 @@ import { dedupe, errorFinding, failureFinding, findingsOf } from '../decide/find
 import { inherit } from '../decide/inherited.ts';
 import { kindFindings, NOT_APPLICABLE, notApplicable, placeFindings } from '../decide/standing.ts';
 import { EngineError } from '../error.ts';
-import type { Document } from '../manifest/index.ts';
+import type { Document, FileType } from '../manifest/index.ts';
 import { type InputFrame, inputFor } from '../policy/input.ts';
 import type { Evaluation, Policy } from '../policy/policy.ts';
-import { isNative, type Style } from '../policy/rule.ts';
+import { isNative, type Rule, type Style } from '../policy/rule.ts';
 import { inputLine } from '../record/inputs.ts';
 import { objectOf } from '../record/set.ts';
 import type { Earlier } from './earlier.ts';
 import type { EnvironmentRules } from './rules.ts';
+import { withoutSops } from './sops.ts';
 
 /** The result of reviewing one object. */
 export interface Reviewed {
@@ -33,6 +34,7 @@ export function reviewDocument(
   time: Date,
 ): Reviewed {
   const object = objectOf(document);
+  const { fileType } = document;
   // A list of lists, because one rule may return more findings than `push(...)` accepts as arguments.
   const findings: (readonly Finding[])[] = [];
   const ran: string[] = [];
@@ -42,12 +44,13 @@ export function reviewDocument(
   const asked = { object, time, enforcement, failOn, keepsFixes: frame.phase === 'check' };
   for (const policy of rules.policies) {
     for (const style of policy.styles) {
-      if (style === 'native' && document.isOther === true) continue;
+      if (!isJudgedBy(policy, style, document)) continue;
       const input = inputs.get(style) ?? inputFor(style, document, frame);
       if (input === undefined) continue;
       inputs.set(style, input);
       const isStrict = style === 'native' || rules.strictErrors === true;
-      const askOne = (one: Uint8Array): Said => evaluate(policy, { style, input: one, isStrict }, asked);
+      const askOne = (one: Uint8Array): Said =>
+        evaluate(policy, { style, input: one, isStrict, fileType }, asked);
       const isWhole = style === 'native' || document.isReadAsBefore === true;
       const ask = isWhole ? askOne : (whole: Uint8Array) => askOfElements(whole, askOne);
       const said = ask(input);
@@ -61,14 +64,17 @@ export function reviewDocument(
         earlierLines.push(inputLine(style, before, earlier.document));
       }
     }
-    if (policy.styles.some(isNative) && document.isOther !== true)
+    if (policy.styles.some(isNative) && document.isOther !== true && fileType === undefined)
       findings.push(kindFindings(document.id !== undefined, object));
   }
   const where = { phase: frame.phase, environment: rules.environment };
-  findings.push(placeFindings(document.remarks, where, object));
+  if (fileType === undefined) findings.push(placeFindings(document.remarks, where, object));
+  // Only native rules are sure not to need the values of a Secret.
+  const isBlind = frame.phase === 'check' && [...inputs.keys()].every(isNative);
+  const applied = isBlind ? withoutSops(document) : document;
   if (frame.phase === 'check' && document.isReadAsBefore !== true)
-    findings.push(encryptedFindings(document, object, rules.schema !== undefined));
-  const faults = rules.schema?.findingsOf(document, object) ?? [];
+    findings.push(encryptedFindings(applied, object, rules.schema !== undefined));
+  const faults = rules.schema?.findingsOf(applied, object) ?? [];
   findings.push(faults.map((one) => ({ ...one, result: limitedBy(failOn, one.result, one.severity) })));
   const skipped = inputs.size === 0 ? skippedFinding(rules, frame, object) : undefined;
   if (skipped !== undefined) {
@@ -98,13 +104,28 @@ function skippedFinding(
   return phase === 'check' ? undefined : { ...finding, message };
 }
 
+/** Whether the rules of one style get a document. Conftest's rules for Dockerfiles expect another form than ours. */
+function isJudgedBy({ rules }: Policy, style: Style, { fileType, isOther }: Document): boolean {
+  if (style !== 'native') return fileType !== 'dockerfile';
+  return fileType === undefined ? isOther !== true : rules.some((rule) => rule.fileTypes?.includes(fileType));
+}
+
+/** A native rule judges either objects or files of its types. */
+const isFor = ({ style, fileTypes }: Rule, type: FileType | undefined): boolean =>
+  type === undefined ? fileTypes === undefined : style !== 'native' || fileTypes?.includes(type) === true;
+
 /**
  * Evaluates one policy. An exceeded limit, a broken rule and a failed builtin each become a finding `error`, which blocks. Errors in
  * Countersign itself are thrown.
  */
 function evaluate(
   policy: Policy,
-  asked: { readonly style: Style; readonly input: Uint8Array; readonly isStrict: boolean },
+  asked: {
+    readonly style: Style;
+    readonly input: Uint8Array;
+    readonly isStrict: boolean;
+    readonly fileType: FileType | undefined;
+  },
   frame: Parameters<typeof findingsOf>[1],
 ): Said {
   const { name } = policy.reference;
@@ -116,7 +137,9 @@ function evaluate(
     return { findings: [errorFinding(name, error, frame.object)], ran: [] };
   }
   const failed = said.failures.map((failure) => failureFinding(name, failure, frame.object));
-  const rules = policy.rules.filter((rule) => rule.style === asked.style).map((rule) => rule.code);
+  const rules = policy.rules
+    .filter((rule) => rule.style === asked.style && isFor(rule, asked.fileType))
+    .map((rule) => rule.code);
   // If a builtin failed, it is unknown which rules needed it, so none of them counts as passed.
   return { findings: [...findingsOf(said.results, frame), ...failed], ran: failed.length > 0 ? [] : rules };
 }

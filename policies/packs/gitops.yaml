@@ -7,6 +7,7 @@ rules:
   - delivery.argocd-project
   - delivery.chart-version
   - delivery.flux-account
+  - delivery.flux-pin
   - delivery.flux-receiver
   - delivery.flux-transport
   - delivery.flux-verification

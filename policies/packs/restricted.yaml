@@ -3,6 +3,8 @@ kind: Pack
 name: restricted
 description: Everything that the strictest Pod Security Standard asks for, and least privilege for service accounts.
 rules:
+  - rbac.built-in-roles
+  - rbac.certificates
   - {pack: baseline, version: 2}
   - images.digest
   - pod.capabilities

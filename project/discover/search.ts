@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches a folder: what can be rendered, which files hold objects, and what is left out.
 import type { Dirent } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import type { Source } from '../../engine/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { openFiles } from '../files/open.ts';
@@ -14,6 +14,8 @@ import { isBelow, type Layout, layoutOf } from './layout.ts';
 export interface LeftOut {
   readonly path: string;
   readonly reason: Reason | 'no objects' | 'tool' | 'unused' | 'library' | 'template';
+  /** Lists the files of a hidden folder of GitHub or GitLab. It is only called if rules judge pipelines. */
+  readonly list?: () => readonly string[];
 }
 
 /** What a folder holds. Paths begin with that of the folder. */
@@ -48,7 +50,8 @@ export function searchFolder(folder: string, search: Search): Contained {
   const found = walkFolder(folder, {
     reasonFor: (path, item) => reasonFor(path, item, search),
     onLeftOut: (path, reason) => {
-      leftOut.push({ path, reason });
+      const isOfForge = reason === 'hidden' && FORGE_FOLDERS.has(basename(path));
+      leftOut.push(isOfForge ? { path, reason, list: () => filesIn(path, search) } : { path, reason });
       if (reason === 'name') named.push(path);
     },
   });
@@ -85,6 +88,14 @@ export function searchFolder(folder: string, search: Search): Contained {
     reason !== 'name' || layout.ownerOf(path)?.isRendered !== true;
   return { charts, overlays, files, others, leftOut: leftOut.filter(isLeftOut) };
 }
+
+const FORGE_FOLDERS: ReadonlySet<string> = new Set(['.github', '.gitlab', '.gitlab-ci']);
+
+const filesIn = (folder: string, search: Search): readonly string[] =>
+  walkFolder(folder, {
+    reasonFor: (path, item) => reasonFor(path, item, search),
+    onLeftOut: () => undefined,
+  });
 
 /** A path below a folder whose name begins with a dot. */
 const HIDDEN = /(?:^|[/\\])\.(?!\.?[/\\])[^/\\]*[/\\]/;

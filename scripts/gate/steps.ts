@@ -132,6 +132,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 5,
   },
   {
+    name: 'precision and recall of the shipped rules',
+    command: npm('test:corpus'),
+    about: ['policies/lib', 'policies/rules', 'engine/claims', 'engine/manifest/files', 'test/corpus'],
+    minutes: 1,
+  },
+  {
     name: 'PostgreSQL',
     command: npm('test:postgres'),
     about: ['attest/ledger', 'attest/tokens', 'test/postgres'],

@@ -29,6 +29,7 @@ const PARAMETERS = {
   'images.signature': { signers },
   'images.vulnerabilities': { signers },
   'network.allowed-hosts': { hosts: ['*.example.com'] },
+  'secrets.sops-recipients': { recipients: ['age1cluster'] },
 };
 
 /** Does the work once and returns its CPU time in milliseconds. */

@@ -3,7 +3,7 @@
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { readRulePage, shippedCodes } from '../../project/policies/pages.ts';
 import { countersign } from '../cli/world.ts';
@@ -33,12 +33,19 @@ const PARAMETERS = {
   'images.signature': { signers },
   'images.vulnerabilities': { signers },
   'network.allowed-hosts': { hosts: ['*.shop.example'] },
+  'secrets.sops-recipients': { recipients: ['age1cluster'] },
 };
 
 const codes = shippedCodes(policies);
 const pages = codes.map((code) => ({ code, markdown: readRulePage(policies, code)?.markdown ?? '' }));
 const example = (markdown: string, heading: string): string =>
-  new RegExp(`^## ${heading}\n\n\`\`\`yaml\n(apiVersion:[\\s\\S]*?)\`\`\``, 'm').exec(markdown)?.[1] ?? '';
+  new RegExp(`^## ${heading}\n\n\`\`\`\\w+\n((?:apiVersion:|# \\.git|FROM |\\{)[\\s\\S]*?)\`\`\``, 'm').exec(
+    markdown,
+  )?.[1] ?? '';
+
+/** The example of a pipeline names its file in a comment. */
+const fileOf = (text: string): string =>
+  /^# (\S+)/.exec(text)?.[1] ?? (text.startsWith('FROM ') ? 'Dockerfile' : 'example.yaml');
 
 /** The rules that fail for the examples under a heading, by the code of the page. */
 async function failures(heading: string): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -48,7 +55,11 @@ async function failures(heading: string): Promise<ReadonlyMap<string, readonly s
     const text = example(markdown, heading);
     return text === '' ? [] : [{ code, text }];
   });
-  for (const { code, text } of shown) writeFileSync(join(folder, `${code}.yaml`), text);
+  for (const { code, text } of shown) {
+    const file = join(folder, code, fileOf(text));
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
   const parameters = join(root, 'parameters.json');
   writeFileSync(parameters, JSON.stringify(PARAMETERS));
   const flags = ['--schema', 'off', '--format', 'json', '--parameters', parameters];
@@ -56,7 +67,7 @@ async function failures(heading: string): Promise<ReadonlyMap<string, readonly s
   const findings: readonly { rule: string; location: { file: string } }[] = JSON.parse(out).findings;
   const failed = new Map(shown.map(({ code }) => [code, new Set<string>()]));
   for (const { rule, location } of findings)
-    failed.get(/([^/]+)\.yaml$/.exec(location.file)?.[1] ?? '')?.add(rule);
+    failed.get(relative(folder, location.file).split(sep)[0] ?? '')?.add(rule);
   return new Map([...failed].map(([code, rules]) => [code, [...rules]]));
 }
 

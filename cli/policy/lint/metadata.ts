@@ -18,6 +18,7 @@ const KEYS = [
   'acts_at',
   'evidence_from',
   'file_types',
+  'file_types',
 ];
 
 /** Finds misspelt keys below `custom`. Authors may have other keys of their own. */

@@ -66,7 +66,9 @@ export function subjectsOf(
   const count = sum([...wanted].map((kind) => kinds.get(kind) ?? 0));
   // A record does not say which custom kinds run containers. Its images prove that at least one object does.
   const hasWorkload = stated.includes('workloads') && decision.images.length > 0 && kinds.size > 0;
-  return Math.max(count, Number(hasWorkload));
+  // Files such as pipelines are evaluated, but the set does not list them.
+  const files = stated.includes('files') ? decision.evaluated.objects - sum([...kinds.values()]) : 0;
+  return Math.max(count, Number(hasWorkload)) + Math.max(files, 0);
 }
 
 /** A record counts a ConfigMap as passing a rule about Ingresses. Such a pass is not counted here. */

@@ -41,11 +41,14 @@ export function hideEncrypted(
   for (const stream of before === source ? [source] : [before, source])
     for (const document of readDocuments([stream], yaml)) refuseHidden(document, stream);
   const names: string[] = [];
+  const sops = new Map<string, JsonValue>();
   const pieces = changeEach(
     piecesOf(answer),
     (value) => {
       const shown = isSecret(idOf(value)) ? withMasks(value) : value;
       if (shown !== value) names.push(JSON.stringify(idOf(value)?.name));
+      const metadata = member(value, 'sops');
+      if (shown !== value && metadata !== undefined) sops.set(JSON.stringify(idOf(value)), metadata);
       return shown;
     },
     yaml,
@@ -54,6 +57,7 @@ export function hideEncrypted(
   return {
     ...answer,
     ...streamOf(pieces),
+    sops,
     warnings: [
       ...answer.warnings,
       `${MASK} stands for the encrypted values of Secret ${names.join(', ')}: only the cluster has the key`,

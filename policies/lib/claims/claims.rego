@@ -213,6 +213,13 @@ no_vulnerability(subject, signers, limits) if {
 	}
 }
 
+# Whether there are scans of the last `days` days, and the engine could read the newest one of each scanner.
+has_readable_scan(subject, signers, days) if {
+	scans := _newest(_scans(subject, signers, days))
+	count(scans) > 0
+	every scan in scans { is_array(scan.normalized.vulnerabilities) }
+}
+
 # The vulnerabilities that violate these limits, for a message: {"id", "severity", "package", …}.
 vulnerabilities(subject, signers, limits) := {found |
 	some scan in _newest(_scans(subject, signers, limits.scanDays))

@@ -36,3 +36,14 @@ test_named_but_ordinary if {
 		not credentials.named(pair[0], pair[1])
 	}
 }
+
+test_entropy if {
+	credentials.named("JWT_SECRET", "9f2c41d7b83e05a6c1f4d92b7e60a358") == "a random secret"
+	not credentials.named("JWT_SECRET", "1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a1a")
+	not credentials.named("COMMIT", "9f2c41d7b83e05a6c1f4d92b7e60a358")
+}
+
+test_configured if {
+	credentials.configured("app.ini", "[db]\npassword = hunter22! # old") == "a password"
+	not credentials.configured("app.ini", "[db]\npassword = ${DB_PASSWORD_1}")
+}

@@ -65,6 +65,11 @@ RATIONALE
 It is the role that rbac.wildcard would deny, and is there in every cluster.
 Administrators have it by the group \`system:masters\` or by bindings from before;
 a delivery tool that needs it is set to \`warn\` in the environment of its own.
+
+SOURCES
+
+  - Kubernetes: Role Based Access Control Good Practices
+    (https://kubernetes.io/docs/concepts/security/rbac-good-practices/)
 `,
     });
   });

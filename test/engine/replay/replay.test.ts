@@ -344,3 +344,62 @@ describe('other policies', () => {
     expect(verdict).toBe('allow');
   });
 });
+
+describe('a Secret of SOPS', () => {
+  const encrypted = 'ENC[AES256_GCM,data:x,iv:x,tag:x,type:str]';
+  const secret = { ...POD, kind: 'Secret', data: { key: encrypted }, sops: { mac: encrypted } };
+  const bench = { ...BENCH, policies: [NATIVE], schema: openSchema({ enforcement: {} }) };
+  const checked = (json: JsonObject, more: object = {}, rules = bench): Written =>
+    recordOf(changeOf(json, { phase: 'check', documents: [{ ...documentOf(json), ...more }] }), rules);
+
+  it('is allowed if only its values are encrypted', () => {
+    expect(checked(secret).decision.verdict).toBe('allow');
+    expect(replaySame(checked(secret), [NATIVE])).toEqual([]);
+    expect(checked({ ...secret, type: encrypted }).decision.verdict).toBe('deny');
+    expect(checked({ ...secret, strigData: {} }).decision.verdict).toBe('deny');
+  });
+
+  it('stays denied in a record of a version that denied it', () => {
+    const written = checked(secret, { isSopsDenied: true });
+    const kept = Buffer.from(Buffer.from(written.kept).toString().replace('"isSops":true,', ''));
+    expect(written.decision.verdict).toBe('deny');
+    expect(replaySame({ ...written, kept }, [NATIVE])).toEqual([]);
+  });
+
+  it('shows rules its masks and metadata after rendering, and in a replay', () => {
+    const seen: unknown[] = [];
+    const policies = [
+      policyOf('a', [
+        {
+          code: 'a.b',
+          says: (input) => {
+            seen.push(Reflect.get(input, 'object'));
+            return [];
+          },
+        },
+      ]),
+    ];
+    const rendered = { ...POD, kind: 'Secret', data: { key: btoa('**SOPS**') } };
+    expect(replaySame(checked(rendered, { sops: secret.sops }, { ...bench, policies }), policies)).toEqual(
+      [],
+    );
+    const shown = { ...secret, data: { key: { class: 'base64', length: 8, placeholder: true } } };
+    expect(seen).toEqual([shown, shown]);
+  });
+});
+
+it('a plan is replayed without its secrets, and is not a part of the set', () => {
+  const policy = policyOf('a', [{ code: 'a.b', says: () => [] }]);
+  const policies = [
+    NATIVE,
+    { ...policy, rules: policy.rules.map((rule) => ({ ...rule, fileTypes: ['terraform-plan' as const] })) },
+  ];
+  const plan = { ...documentOf({ variables: { key: 'hunter2' } }), fileType: 'terraform-plan' } as const;
+  const written = recordOf(changeOf(POD, { phase: 'check', documents: [documentOf(POD), plan] }), {
+    ...BENCH,
+    policies,
+  });
+  expect(written.decision.set).toEqual(recordOf(changeOf(POD, { phase: 'check' })).decision.set);
+  expect(Buffer.from(written.kept).includes('hunter2')).toBe(false);
+  expect(replaySame(written, policies)).toEqual([]);
+});

@@ -9,6 +9,7 @@
 #   remedy: "list the repositories, namespaces and kinds that the team needs"
 package countersign.rules.delivery.argocd_limits
 
+import data.countersign.lib.members
 import rego.v1
 
 _is_project if {
@@ -32,4 +33,7 @@ deny contains {"msg": "the project allows every cluster-scoped kind", "path": sp
 	_is_project
 	some i, allowed in input.object.spec.clusterResourceWhitelist
 	allowed.kind == "*"
+
+	# A team may own all kinds of its own API group, but not those of Kubernetes.
+	regex.match(`^[^.]*$|\*|\.k8s\.io$`, members.text(allowed, "group"))
 }

@@ -29,8 +29,15 @@ deny contains {"msg": sprintf("image %q was not built within the allowed days", 
 
 _is_recent(digest) if {
 	some claim in claims.signed(digest, "provenance", input.parameters.signers)
-	built := time.parse_rfc3339_ns(claim.normalized.finishedAt)
+	built := time.parse_rfc3339_ns(_built_at(claim))
 	time.parse_rfc3339_ns(input.context.time) - built <= input.parameters.days * _day_ns
 }
+
+# The provenance of GitHub has no times. The build signs it, so the proven time of the signature counts.
+_built_at(claim) := at if {
+	at := claim.normalized.finishedAt
+} else := at if {
+	at := claim.normalized.startedAt
+} else := claim.at
 
 _day_ns := ((24 * 60) * 60) * 1000000000

@@ -13,6 +13,7 @@
 #     required: [signers]
 #     properties:
 #       signers: {type: array, minItems: 1, items: {type: object, minProperties: 1}}
+#       vexSigners: {type: array, items: {type: object, minProperties: 1}}
 #       severities: {type: array, minItems: 1, items: {enum: [critical, high, medium, low, negligible, unknown]}}
 #       days: {type: integer, minimum: 0}
 #       scanDays: {type: integer, minimum: 1}
@@ -20,14 +21,29 @@ package countersign.rules.images.vulnerabilities
 
 import data.countersign.lib.claims
 import data.countersign.lib.pods
+import data.countersign.lib.vex
 import rego.v1
 
 deny contains pods.malformed[_]
 
-deny contains {"msg": sprintf("image %q has old vulnerabilities, or no recent scan", [image.ref]), "path": image.path} if {
+deny contains {"msg": sprintf("image %q has no recent scan that can be read", [image.ref]), "path": image.path} if {
 	some image in input.images
-	not claims.no_vulnerability(claims.digest(image), input.parameters.signers, _limits)
+	not claims.has_readable_scan(claims.digest(image), input.parameters.signers, _limits.scanDays)
 }
+
+deny contains {"msg": sprintf("image %q has old vulnerabilities: %s", [image.ref, _listed(sort(ids))]), "path": image.path} if {
+	some image in input.images
+	statements := vex.statements(image, object.get(input.parameters, "vexSigners", input.parameters.signers))
+	ids := {object.get(found, "id", "unnamed") |
+		some found in claims.vulnerabilities(claims.digest(image), input.parameters.signers, _limits)
+		not vex.clears(statements, image, found)
+	}
+	count(ids) > 0
+}
+
+_listed(ids) := concat(", ", ids) if count(ids) <= 5
+
+_listed(ids) := sprintf("%s and %d more", [concat(", ", array.slice(ids, 0, 5)), count(ids) - 5]) if count(ids) > 5
 
 _limits := {
 	"severities": object.get(input.parameters, "severities", ["critical", "high"]),

@@ -14,11 +14,18 @@ import rego.v1
 
 deny contains rbac.malformed_role[_]
 
+# A GET request can be upgraded to a stream, so `get` is enough for exec and attach.
+_verbs := {
+	"pods/exec": {"create", "get", "update", "patch", "*"},
+	"pods/attach": {"create", "get", "update", "patch", "*"},
+	"pods/ephemeralcontainers": {"create", "update", "patch", "*"},
+}
+
 deny contains {"msg": sprintf("rule %d allows %s in every namespace", [entry.index, resource]), "path": sprintf("/rules/%d", [entry.index])} if {
 	rbac.is_cluster_role
 	some entry in rbac.rules
-	some resource in ["pods/exec", "pods/attach", "pods/ephemeralcontainers"]
+	some resource, verbs in _verbs
 	rbac.covers(entry.rule, "", resource)
-	count({verb | some verb in entry.rule.verbs; verb in {"create", "get", "update", "patch", "*"}}) > 0
+	count({verb | some verb in entry.rule.verbs; verb in verbs}) > 0
 	count(entry.rule.resourceNames) == 0
 }

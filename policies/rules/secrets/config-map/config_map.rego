@@ -1,7 +1,7 @@
 # METADATA
 # scope: package
 # title: "ConfigMaps contain no credentials"
-# description: "No value of a ConfigMap contains a private key, an access token or an address with a password."
+# description: "No value of a ConfigMap contains a password, a private key or an access token."
 # custom:
 #   severity: high
 #   controls: [cis:5.4.2, nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, pci-dss:8.6.2, nist-800-53:IA-5]
@@ -15,5 +15,5 @@ import rego.v1
 deny contains {"msg": sprintf("the value of %q contains %s", [key, found]), "path": sprintf("/data/%s", [replace(replace(key, "~", "~0"), "/", "~1")])} if {
 	input.object.kind == "ConfigMap"
 	some key, value in input.object.data
-	found := credentials.within(value)
+	found := credentials.configured(key, value)
 }

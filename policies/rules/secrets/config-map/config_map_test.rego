@@ -12,6 +12,6 @@ test_ordinary if {
 }
 
 test_credentials if {
-	key := concat("", ["-----BEGIN RSA PRIVATE", " KEY-----"])
+	key := concat("", ["-----BEGIN RSA PRIVATE", " KEY-----\nMIIE"])
 	rule.deny == {{"msg": "the value of \"a/b\" contains a private key", "path": "/data/a~1b"}} with input.object as _map(key)
 }

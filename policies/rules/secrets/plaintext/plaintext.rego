@@ -19,10 +19,17 @@ deny contains {"msg": sprintf("the value of %q is readable by everybody who can 
 	some key, value in input.object[member]
 	value.class in {"base64", "text"}
 	value.length > 0
+	not value.placeholder
 	not _is_public(key)
 }
 
-# Certificates without their key are public.
-_is_public(key) if key in {"ca.crt", "tls.crt"}
+# Certificates, the keys of SSH hosts and the ids of OAuth clients are public.
+_is_public(key) if key in {"ca.crt", "tls.crt", "known_hosts", "client-id"}
+
+# Argo CD keeps the settings of a repository in a Secret, even if it needs no credential. The address may contain one.
+_is_public(key) if {
+	input.object.metadata.labels["argocd.argoproj.io/secret-type"]
+	key in {"enableOCI", "name", "project", "type"}
+}
 
 _escaped(key) := replace(replace(key, "~", "~0"), "/", "~1")

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Recognises the files that native rules can judge although they are not Kubernetes objects.
+import { at } from '../../../attest/members.ts';
+
+/** The values of `custom.file_types` in the metadata of a rule. */
+export const FILE_TYPES = [
+  'dockerfile',
+  'github-workflow',
+  'gitlab-agent',
+  'gitlab-ci',
+  'gitlab-report',
+  'terraform-plan',
+] as const;
+
+export type FileType = (typeof FILE_TYPES)[number];
+
+export const isFileType = (value: unknown): value is FileType => FILE_TYPES.some((type) => type === value);
+
+const NAMES: readonly (readonly [FileType, RegExp])[] = [
+  [
+    'dockerfile',
+    /\/(?:Docker|Container)file(?:\.(?!(?:ya?ml|json|md|dockerignore|j2|tmpl|tpl|template)$)[^./]+)?$/,
+  ],
+  ['dockerfile', /[/.](?:docker|container)file$/i],
+  ['github-workflow', /\/\.github\/(?:workflows\/[^/]+|actions\/.+\/action)\.ya?ml$/],
+  ['gitlab-agent', /\/\.gitlab\/agents\/[^/]+\/config\.yaml$/],
+  ['gitlab-ci', /(?:\.gitlab-ci|\/\.gitlab[/-]ci\/.+)\.ya?ml$/],
+  [
+    'gitlab-report',
+    /\/gl-(?:sast|dast|secret-detection|(?:dependency|container)-scanning|(?:api|coverage)-fuzzing)-report\.json$/,
+  ],
+  ['terraform-plan', /[/.]tfplan\.json$/],
+];
+
+/** The type of a file by its path. */
+export function fileTypeOfName(path: string): FileType | undefined {
+  const whole = `/${path.replaceAll('\\', '/')}`;
+  return NAMES.find(([, pattern]) => pattern.test(whole))?.[0];
+}
+
+/** Members that together identify a type. */
+const MEMBERS: readonly (readonly [FileType, readonly string[]])[] = [
+  ['terraform-plan', ['terraform_version', 'planned_values']],
+  ['terraform-plan', ['terraform_version', 'resource_changes']],
+  ['gitlab-report', ['version', 'scan', 'vulnerabilities']],
+];
+
+/** The type of a generated file by its content. Such a file may have any name, or come from standard input. */
+export const fileTypeOfValue = (value: unknown): FileType | undefined =>
+  MEMBERS.find(([, names]) => names.every((name) => at(value, name) !== undefined))?.[0];
+
+/** The type that a JSON text may have, without parsing it. */
+export function fileTypeOfText(bytes: Uint8Array): FileType | undefined {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return MEMBERS.find(([, names]) => names.every((name) => text.includes(`"${name}"`)))?.[0];
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds and reads the files that native rules name in `custom.file_types`.
+import { lstatSync } from 'node:fs';
+import { EngineError, type Source } from '../../engine/index.ts';
+import {
+  type Document,
+  type FileType,
+  fileTypeOfName,
+  fileTypeOfText,
+  fileTypeOfValue,
+  readDockerfile,
+  readDocuments,
+} from '../../engine/manifest/index.ts';
+import type { Policy } from '../../engine/policy/index.ts';
+import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { attempt, readSource } from '../files/read.ts';
+import { type JudgedObjects, objectsIn } from './documents.ts';
+import type { LeftOut } from './search.ts';
+import type { ReadSources, Searched } from './sources.ts';
+
+type Types = ReadonlySet<FileType | undefined>;
+
+const isDockerfile = ({ name }: Source): boolean => fileTypeOfName(name) === 'dockerfile';
+
+/** Reads like `objectsIn`, but leaves named Dockerfiles to `withTypedFiles`, which must follow once the rules are known. */
+export const objectsBesideDockerfiles: typeof objectsIn = (inputs, reader, onProgress) => {
+  if (!inputs.sources.some(isDockerfile)) return objectsIn(inputs, reader, onProgress);
+  const sources = inputs.sources.filter((source) => !isDockerfile(source));
+  if (sources.length === 0) return { documents: [], unread: inputs.searched?.unread ?? [] };
+  return objectsIn({ ...inputs, sources }, reader, onProgress);
+};
+
+/**
+ * Adds the files of the types that the rules judge. A file of a searched folder that cannot be read is added to `unread`.
+ * @throws {EngineError} INPUT_* if a named file cannot be read, or if a signed check would lack a file or have no object
+ */
+export function withTypedFiles(
+  read: JudgedObjects,
+  policies: readonly Pick<Policy, 'rules'>[],
+  { reader, isSigned }: { readonly reader: YamlReader; readonly isSigned: boolean },
+): JudgedObjects {
+  const types: Types = new Set(
+    policies.flatMap(({ rules }) => rules.flatMap((rule) => rule.fileTypes ?? [])),
+  );
+  const known = new Set(read.all.map(({ file }) => file));
+  // Without a rule for it, a Dockerfile is refused here. So is an empty report, which would otherwise count as a clean one.
+  const named = read.inputs.sources
+    .filter(
+      (source) =>
+        isDockerfile(source) ||
+        (source.isFound !== true && !known.has(source.name) && isWanted(source, types)),
+    )
+    .flatMap((source) => documentsOf(source, types, reader));
+  if (types.size === 0) return read;
+  const found = foundFiles(read.inputs, types, reader);
+  const all = [...read.all.map((document) => typed(document, types)), ...named, ...found.all];
+  const [first] = found.unread;
+  if (first !== undefined && (isSigned || all.length === 0)) throw first;
+  if (isSigned && all.length > 0 && all.every(({ fileType }) => fileType !== undefined))
+    throw new EngineError('INPUT_EMPTY', 'there are no Kubernetes objects to sign for', {
+      hint: 'name the manifests too: records and approvals cover objects',
+    });
+  return { inputs: found.inputs, all, unread: [...read.unread, ...found.unread] };
+}
+
+const isWanted = (source: Source, types: Types): boolean =>
+  types.has(fileTypeOfName(source.name) ?? fileTypeOfText(source.bytes));
+
+/** A Kubernetes object stays one under any file name, because somebody could apply it. */
+function typed(document: Document, types: Types): Document {
+  if (document.id !== undefined) return document;
+  const fileType = fileTypeOfName(document.file) ?? fileTypeOfValue(document.value);
+  return fileType !== undefined && types.has(fileType) ? { ...document, fileType } : document;
+}
+
+/** A tool writes these files, so an empty one means that the tool failed. */
+const GENERATED: Types = new Set<FileType>(['gitlab-report', 'terraform-plan']);
+
+function documentsOf(source: Source, types: Types, reader: YamlReader): readonly Document[] {
+  if (isDockerfile(source) && types.has('dockerfile')) return [readDockerfile(source)];
+  try {
+    const documents = readDocuments([source], reader).map((document) => typed(document, types));
+    return documents.filter(({ fileType }) => fileType !== undefined);
+  } catch (error) {
+    const isEmpty = error instanceof EngineError && error.code === 'INPUT_EMPTY';
+    if (isEmpty && !GENERATED.has(fileTypeOfName(source.name))) return [];
+    throw error;
+  }
+}
+
+/** Reads the wanted files that the search has set aside, and moves them to the sources. */
+function foundFiles(inputs: ReadSources, types: Types, reader: YamlReader): JudgedObjects {
+  if (inputs.searched === undefined) return { inputs, all: [], unread: [] };
+  const searched = withOpened(inputs.searched, types);
+  const sources = new Map(inputs.sources.map((source) => [source.name, source]));
+  const all: Document[] = [];
+  const unread: EngineError[] = [];
+  for (const source of searched.others) {
+    if (sources.has(source.name) || !isWanted(source, types)) continue;
+    try {
+      const documents = documentsOf(source, types, reader);
+      if (documents.length === 0) continue;
+      for (const document of documents) all.push(document);
+    } catch (error) {
+      if (!(error instanceof EngineError && error.code.startsWith('INPUT_'))) throw error;
+      unread.push(error);
+    }
+    sources.set(source.name, source);
+  }
+  const others = searched.others.filter(({ name }) => !sources.has(name));
+  return {
+    inputs: { ...inputs, sources: [...sources.values()], searched: { ...searched, others } },
+    all,
+    unread,
+  };
+}
+
+/** Opens the wanted files that the search left out for their name, or because their folder is hidden. */
+function withOpened(searched: Searched, types: Types): Searched {
+  const listed = searched.leftOut.flatMap(
+    (one): readonly LeftOut[] => one.list?.().map((path) => ({ path, reason: 'hidden' })) ?? [one],
+  );
+  const { wanted = [], leftOut = [] } = Object.groupBy(listed, (one) =>
+    types.has(fileTypeOfName(one.path)) && mayOpen(one) ? 'wanted' : 'leftOut',
+  );
+  return {
+    ...searched,
+    leftOut,
+    others: [...searched.others, ...wanted.map(({ path }) => readSource(path))],
+  };
+}
+
+/** The search has not looked at a file with another name than a manifest's. It may be a pipe, or a link out of the folder. */
+const mayOpen = ({ path, reason }: LeftOut): boolean =>
+  reason === 'hidden' || (reason === 'name' && attempt(path, () => lstatSync(path)).isFile());
