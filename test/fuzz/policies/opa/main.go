@@ -43,6 +43,9 @@ type problem struct {
 // deadline ends evaluations that would take too long to compare.
 const deadline = time.Second
 
+// patience limits the time for all inputs of one policy. Some generated policies reach the deadline with every input.
+const patience = 5 * time.Second
+
 func main() {
 	in := bufio.NewReaderSize(os.Stdin, 1<<20)
 	out := json.NewEncoder(os.Stdout)
@@ -82,7 +85,12 @@ func answerTo(asked request) answer {
 		return answer{Errors: problemsOf(err)}
 	}
 	values := make([]string, len(asked.Inputs))
+	end := time.Now().Add(patience)
 	for i, input := range asked.Inputs {
+		if time.Now().After(end) {
+			values[i] = "error: " + topdown.CancelErr
+			continue
+		}
 		values[i] = evaluate(prepared, input)
 	}
 	return answer{Values: values}
