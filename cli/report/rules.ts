@@ -50,7 +50,7 @@ export const OWN_RULES: readonly string[] = [
 ] satisfies readonly FindingCode[];
 
 /** The metadata of a rule that reports use. */
-export type RuleMetadata = Pick<Rule, 'title' | 'controls' | 'evidenceFrom' | 'actsAt'>;
+export type RuleMetadata = Pick<Rule, 'title' | 'controls' | 'evidenceFrom' | 'actsAt' | 'fileTypes'>;
 
 /** The rules of one policy, and the files that define them. */
 export interface RulesWithSources {

@@ -8,8 +8,8 @@ controls:
     title: software and its dependencies are listed
     notCovered: hardware, and which assets are critical
   - id: Art.9.2
-    title: applications stay available when a part fails
-    notCovered: recovery plans, and protection of stored data
+    title: workloads are checked for availability
+    notCovered: single replicas outside of production, recovery plans, and protection of stored data
   - id: Art.9.3.a
     title: data is transferred securely
     notCovered: transfers outside of the cluster

@@ -30,8 +30,8 @@ controls:
     title: configurations are checked against a secure standard
     notCovered: settings of nodes and of the control plane
   - id: A.8.14
-    title: applications survive the loss of a node
-    notCovered: failover tests, and the loss of a site
+    title: workloads are checked for redundancy
+    notCovered: single replicas outside of production, failover tests, and the loss of a site
   - id: A.8.15
     title: deployment decisions are logged, and changes to the log are evident
     processes: [records]

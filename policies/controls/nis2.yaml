@@ -5,8 +5,8 @@ name: nis2
 title: NIS2, Directive (EU) 2022/2555
 controls:
   - id: Art.21.2.c
-    title: services continue after a failure
-    notCovered: backups, disaster recovery and crisis management
+    title: workloads are checked for redundancy
+    notCovered: single replicas outside of production, backups, disaster recovery and crisis management
   - id: Art.21.2.d
     title: software comes from verified sources
     notCovered: assessment of suppliers

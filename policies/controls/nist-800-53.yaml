@@ -44,7 +44,7 @@ controls:
     title: credentials are protected
     notCovered: how credentials are issued and rotated
   - id: RA-5
-    title: images are scanned for weaknesses
+    title: software is scanned for weaknesses
     notCovered: scans of nodes and networks
   - id: SC-6
     title: no application takes the resources of others

@@ -32,6 +32,8 @@ controls:
     title: processes cannot gain privileges
   - id: restricted/capabilities
     title: containers drop all capabilities
+  - id: restricted/procMount
+    title: pods in a user namespace see a masked /proc too
   - id: restricted/runAsNonRoot
     title: containers must start as a user other than root
   - id: restricted/runAsUser

@@ -82,7 +82,10 @@ export function observe(counted: CountedDecision, code: string, rules: RuleFacts
   const found = listed.length + unlisted;
   const faulty = Math.max(new Set(listed.map(({ object }) => object)).size, Math.min(found, 1));
   const acts = actsIn(decision, code, rules);
-  const subjects = acts ? subjectsOf(counted, [code], rules) : 0;
+  // A record does not list the types of its files, but a rule about files runs only on its own types.
+  const isAboutFiles = rules.metadata.get(code)?.fileTypes !== undefined;
+  const present = isAboutFiles ? (decision.passed[code] ?? 0) + faulty : subjectsOf(counted, [code], rules);
+  const subjects = acts ? present : 0;
   const passed = Math.max(0, Math.min(decision.passed[code] ?? 0, subjects - faulty - unlisted));
   const stopped = isStopped(decision);
   const denials = Number(stopped && [...listed, ...omitted].some(({ result }) => result === 'fail'));
@@ -106,7 +109,7 @@ export const statesKinds = (code: string, { metadata }: RuleFacts): boolean =>
 /** Skipped findings of these rules are notes of the engine, and not violations. */
 const NOTES: readonly string[] = ['lock.role', 'policy.not-applicable'];
 
-const actsIn = (decision: DecisionPredicate, code: string, rules: RuleFacts): boolean =>
-  decision.phase === 'admission'
-    ? rules.metadata.get(code)?.actsAt !== 'check'
-    : !rules.actsAtAdmission(decision, code);
+function actsIn(decision: DecisionPredicate, code: string, rules: RuleFacts): boolean {
+  if (rules.metadata.get(code)?.actsAt === 'check') return decision.phase === 'check';
+  return decision.phase === 'admission' || !rules.actsAtAdmission(decision, code);
+}

@@ -11,7 +11,8 @@ import { hex, statementWith } from '../../engine/record/fixture.ts';
 
 const about = (...evidenceFrom: string[]): RuleMetadata => ({ title: 't', controls: [], evidenceFrom });
 const FACTS = {
-  metadata: new Map([
+  metadata: new Map<string, RuleMetadata>([
+    ['own.plan', { ...about('files'), fileTypes: ['terraform-plan'], actsAt: 'check' }],
     ['pod.privileged', about('workloads')],
     ['pod.other', about('workloads')],
     ['net.tls', about('Ingress')],

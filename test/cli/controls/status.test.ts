@@ -90,6 +90,18 @@ describe('a control with rules', () => {
     expect(['check', 'admission'].map(statusAt)).toEqual(['gap', 'covered']);
   });
 
+  it('counts a rule about files only for files of its type, and only in pipelines', () => {
+    const statusOf = (count: number, phase: string): string =>
+      assessed({ codes: ['own.plan'] }, [
+        { phase, evaluated: { objects: 2, rules: 1 }, passed: { 'own.plan': count } },
+      ]).status;
+    expect([statusOf(1, 'check'), statusOf(0, 'check'), statusOf(1, 'audit')]).toEqual([
+      'covered',
+      'not applicable',
+      'gap',
+    ]);
+  });
+
   it('counts an object once, however many rules judged it', () => {
     const both = { ...ofKinds('ConfigMap', 'Job', 'Pod'), passed: { [rule]: 3, 'pod.other': 3 } };
     const { judged, denials, waivers, letThrough } = assessed({ codes: ['pod.other', rule] }, [

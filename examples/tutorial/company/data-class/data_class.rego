@@ -5,6 +5,7 @@
 # custom:
 #   severity: high
 #   controls: [iso27001:A.8.9]
+#   evidence_from: [Deployment, StatefulSet, DaemonSet, CronJob]
 #   remedy: set the label data-class to public, internal or confidential
 package countersign.rules.company.data_class
 

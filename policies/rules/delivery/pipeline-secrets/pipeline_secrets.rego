@@ -4,7 +4,7 @@
 # description: "No pipeline prints a secret or all variables, switches on the debug trace, or contains a credential."
 # custom:
 #   severity: high
-#   controls: [soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5]
+#   controls: [soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5, pci-dss:8.6.2]
 #   evidence_from: [files]
 #   file_types: [gitlab-ci, github-workflow]
 #   acts_at: check

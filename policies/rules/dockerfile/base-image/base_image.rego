@@ -4,7 +4,7 @@
 # description: "Each image in a FROM of a Dockerfile has a digest."
 # custom:
 #   severity: medium
-#   controls: [iso27001:A.8.19, nist-800-53:CM-2]
+#   controls: [iso27001:A.8.19, nist-800-53:CM-2, nist-ssdf:PW.4]
 #   evidence_from: [files]
 #   file_types: [dockerfile]
 #   acts_at: check

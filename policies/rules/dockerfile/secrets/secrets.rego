@@ -4,7 +4,7 @@
 # description: "No instruction of a Dockerfile contains a password, a key or a token."
 # custom:
 #   severity: high
-#   controls: [soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5]
+#   controls: [soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5, pci-dss:8.6.2]
 #   evidence_from: [files]
 #   file_types: [dockerfile]
 #   acts_at: check

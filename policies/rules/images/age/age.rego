@@ -4,7 +4,7 @@
 # description: "Each image has signed provenance that shows a build within the allowed days."
 # custom:
 #   severity: low
-#   controls: [soc2:CC6.8, nist-800-53:SI-2, dora:Art.9.4.f]
+#   controls: [nist-800-53:SI-2, dora:Art.9.4.f]
 #   evidence_from: [workloads]
 #   remedy: "build the image again, so that it gets the current packages"
 #   parameters:

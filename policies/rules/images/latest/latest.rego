@@ -4,7 +4,7 @@
 # description: "No image has the tag latest, or neither tag nor digest."
 # custom:
 #   severity: medium
-#   controls: [soc2:CC6.8, iso27001:A.8.19, nist-800-53:CM-2]
+#   controls: [nist-800-53:CM-2]
 #   evidence_from: [workloads]
 #   remedy: "name the version that was tested, best with its digest"
 package countersign.rules.images.latest

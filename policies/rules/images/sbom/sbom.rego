@@ -4,7 +4,7 @@
 # description: "Each image has a signed software bill of materials that names at least one package."
 # custom:
 #   severity: medium
-#   controls: [soc2:CC6.8, iso27001:A.5.21, pci-dss:6.3.2, nist-800-53:CM-8, nist-ssdf:PS.3, dora:Art.8.4]
+#   controls: [iso27001:A.5.21, pci-dss:6.3.2, nist-800-53:CM-8, nist-ssdf:PS.3, dora:Art.8.4]
 #   evidence_from: [workloads]
 #   remedy: "attest an SBOM in the pipeline, for example with `syft attest`"
 #   parameters:

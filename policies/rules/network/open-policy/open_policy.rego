@@ -4,7 +4,7 @@
 # description: "No NetworkPolicy lets every network in."
 # custom:
 #   severity: medium
-#   controls: [cis:5.3.2, nsa-cisa:network-separation-and-hardening, soc2:CC6.6, iso27001:A.8.20, iso27001:A.8.22, pci-dss:1.3.1, nist-800-53:SC-7, dora:Art.9.4.b]
+#   controls: [nsa-cisa:network-separation-and-hardening, soc2:CC6.6, iso27001:A.8.20, iso27001:A.8.22, pci-dss:1.3.1, nist-800-53:SC-7, dora:Art.9.4.b]
 #   evidence_from: [NetworkPolicy]
 #   remedy: "name the pods, namespaces or networks that may connect"
 package countersign.rules.network.open_policy

@@ -4,7 +4,7 @@
 # description: "No Ingress, Gateway or route catches all hosts of a domain."
 # custom:
 #   severity: low
-#   controls: [iso27001:A.8.20, nist-800-53:SC-7]
+#   controls: [iso27001:A.8.9, nist-800-53:CM-6]
 #   evidence_from: [Ingress, Gateway, HTTPRoute, TLSRoute, GRPCRoute]
 #   remedy: "name each host"
 package countersign.rules.network.wildcard_host

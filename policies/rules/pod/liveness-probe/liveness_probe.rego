@@ -4,7 +4,7 @@
 # description: "No container uses the same check for liveness and readiness without more patience for liveness."
 # custom:
 #   severity: low
-#   controls: [dora:Art.9.2]
+#   controls: []
 #   evidence_from: [Deployment, StatefulSet]
 #   remedy: "let livenessProbe check only the process itself, or raise its failureThreshold"
 package countersign.rules.pod.liveness_probe

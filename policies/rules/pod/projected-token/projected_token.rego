@@ -4,7 +4,7 @@
 # description: "Each projected service account token names an audience and lasts at most a day."
 # custom:
 #   severity: medium
-#   controls: [cis:5.1.6, soc2:CC6.1, nist-800-53:AC-6]
+#   controls: [soc2:CC6.1, nist-800-53:AC-6]
 #   evidence_from: [workloads]
 #   remedy: "set audience to the service that gets the token, and expirationSeconds to at most 86400"
 package countersign.rules.pod.projected_token

@@ -4,7 +4,7 @@
 # description: "No container in a user namespace asks for the unmasked /proc file system."
 # custom:
 #   severity: medium
-#   controls: [pss:restricted/procMount]
+#   controls: [pss:restricted/procMount, iso27001:A.8.9, nist-800-53:SC-39]
 #   evidence_from: [workloads]
 #   remedy: "remove securityContext.procMount"
 package countersign.rules.pod.user_namespace_proc

@@ -4,7 +4,7 @@
 # description: "No ClusterRole allows to approve or sign certificates for Kubernetes' own signers."
 # custom:
 #   severity: high
-#   controls: [cis:5.1.11, soc2:CC6.1, iso27001:A.8.2]
+#   controls: [cis:5.1.11, soc2:CC6.1, iso27001:A.8.2, pci-dss:7.2.2, nist-800-53:AC-6, dora:Art.9.4.c, nis2:Art.21.2.i]
 #   evidence_from: [ClusterRole]
 #   remedy: "list only signers of your own in resourceNames"
 package countersign.rules.rbac.certificates

@@ -6,6 +6,7 @@
 #   severity: high
 #   controls: [cis:5.4.2, nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, pci-dss:8.6.2, nist-800-53:IA-5]
 #   evidence_from: [Secret]
+#   acts_at: check
 #   remedy: "encrypt it with SOPS or as a SealedSecret, or let an operator such as External Secrets create it"
 package countersign.rules.secrets.plaintext
 

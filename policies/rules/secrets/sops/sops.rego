@@ -4,7 +4,7 @@
 # description: "Each Secret that SOPS has encrypted has only encrypted values, at least one recipient, and a MAC."
 # custom:
 #   severity: high
-#   controls: [nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5]
+#   controls: [nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5, pci-dss:8.6.2]
 #   evidence_from: [Secret]
 #   acts_at: check
 #   remedy: "encrypt the whole Secret again, and change it only with `sops edit`"

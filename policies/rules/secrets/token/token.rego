@@ -4,7 +4,7 @@
 # description: "No Secret asks for a service account token without an end."
 # custom:
 #   severity: high
-#   controls: [cis:5.1.6, nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5]
+#   controls: [nsa-cisa:secrets, soc2:CC6.1, iso27001:A.5.17, nist-800-53:IA-5]
 #   evidence_from: [Secret]
 #   remedy: "use a projected token or `kubectl create token`, which expire"
 package countersign.rules.secrets.token

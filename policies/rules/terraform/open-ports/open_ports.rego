@@ -4,7 +4,7 @@
 # description: "No firewall rule of AWS, Azure or Google Cloud lets every address reach remote logins or databases."
 # custom:
 #   severity: high
-#   controls: [nist-800-53:SC-7]
+#   controls: [nist-800-53:SC-7, soc2:CC6.6, iso27001:A.8.20, pci-dss:1.3.1, dora:Art.9.4.b]
 #   evidence_from: [files]
 #   file_types: [terraform-plan]
 #   acts_at: check

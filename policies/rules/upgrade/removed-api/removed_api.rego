@@ -4,7 +4,7 @@
 # description: "No object has an API version that the next version of Kubernetes no longer serves."
 # custom:
 #   severity: medium
-#   controls: [nist-800-53:SI-2]
+#   controls: []
 #   remedy: "move the object to a newer API version before you upgrade the cluster"
 #   parameters:
 #     type: object

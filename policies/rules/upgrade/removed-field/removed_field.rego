@@ -4,7 +4,7 @@
 # description: "No object sets a field that the next version of Kubernetes no longer has."
 # custom:
 #   severity: medium
-#   controls: [nist-800-53:SI-2]
+#   controls: []
 #   remedy: "replace the field as the release notes of that version of Kubernetes describe"
 #   parameters:
 #     type: object
