@@ -73,7 +73,7 @@ export const CALLS: readonly (readonly [Kind, string])[] = [
     split(<text>, <text>)
     split(<text>, ",")
     sort(<collection>)
-    numbers.range(<number>, 3)
+    numbers.range(<number> % 50, 3)
     regex.find_n("[a-c]+", <text>, -1)
     regex.split("[,./]", <text>)`,
   ),

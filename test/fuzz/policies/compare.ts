@@ -2,7 +2,7 @@
 import { EngineError } from '../../../engine/error.ts';
 import { seededRandom } from '../../bench/corpus/random.ts';
 import type { Opa } from './opa.ts';
-import { growRules, PACKAGE, policyOf, type Quality } from './rules.ts';
+import { growRules, PACKAGE, policyOf } from './rules.ts';
 import { type Compiler, opaText } from './subject.ts';
 import { document, json } from './values.ts';
 
@@ -50,15 +50,16 @@ export async function generate(opa: Opa, seed: number, { rules, inputs: count }:
   const random = seededRandom(seed);
   const data = `{"d":${document(random)},"lib":{"base":${json(random)},"a":${json(random)}}}`;
   const samples = Array.from({ length: SAMPLES }, () => document(random));
-  const qualityOf = async (policy: string, name: string): Promise<Quality> => {
+  const isKept = async (policy: string, name: string, mayBeDull: boolean): Promise<boolean> => {
     const asked = { policy, query: QUERY, data };
-    if ((await opa.ask({ ...asked, inputs: [] })).errors.length > 0) return 'refused';
+    const { errors, values } = await opa.ask({ ...asked, inputs: samples });
+    if (errors.length > 0 || values.includes(TOO_SLOW)) return false;
     const value = new RegExp(`"${name}":(?!set\\(\\)|\\{\\}|\\[\\])`);
-    return (await opa.ask({ ...asked, inputs: samples })).values.some((one) => value.test(one))
-      ? 'telling'
-      : 'dull';
+    if (!mayBeDull && !values.some((one) => value.test(one))) return false;
+    // Without inputs, OPA only plans the policy.
+    return (await opa.ask({ ...asked, inputs: [] })).errors.length === 0;
   };
-  const policy = policyOf(await growRules(random, rules, qualityOf));
+  const policy = policyOf(await growRules(random, rules, isKept));
   const inputs = Array.from({ length: count }, () => document(random));
   const { values } = await opa.ask({ policy, query: QUERY, data, inputs });
   return { policy, data, inputs, values };

@@ -20,9 +20,7 @@ const LIBRARY_RULES = 3;
 
 const TRIES = 20;
 
-/** What OPA makes of a policy's last rule. A dull one has no value or an empty one, whatever the input. */
-export type Quality = 'refused' | 'dull' | 'telling';
-/** The part of dull rules that are kept. */
+/** The part of dull rules that are kept. A dull rule has no value or an empty one, whatever the input. */
 const DULL = 0.1;
 
 /**
@@ -32,16 +30,15 @@ const DULL = 0.1;
 export async function growRules(
   random: Random,
   count: number,
-  qualityOf: (policy: string, name: string) => Promise<Quality>,
+  isKept: (policy: string, name: string, mayBeDull: boolean) => Promise<boolean>,
 ): Promise<readonly Rule[]> {
   let all: readonly Rule[] = [];
   let variables = 0;
   const fresh = (): string => `v${variables++}`;
   for (let tries = 0; tries < TRIES * count && all.length < count; tries++) {
     const rule = oneRule(random, all, fresh);
-    const quality = await qualityOf(policyOf([...all, rule]), rule.name);
-    const isKept = quality === 'telling' || rule.parameters !== undefined || random.chance(DULL);
-    if (quality !== 'refused' && isKept) all = [...all, rule];
+    const mayBeDull = rule.parameters !== undefined || random.chance(DULL);
+    if (await isKept(policyOf([...all, rule]), rule.name, mayBeDull)) all = [...all, rule];
   }
   return all;
 }

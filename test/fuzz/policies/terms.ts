@@ -93,7 +93,9 @@ function collection(scope: Scope, kind: Kind): string {
     kind === 'any' || kind === 'collection' ? random.pick(['array', 'object', 'set'] as const) : kind;
   if (shape === 'array') return `[${several(() => term(scope))}]`;
   if (shape === 'object') return `{${several(pair)}}`;
-  return `{${[term(scope), ...Array.from({ length: random.whole(3) }, () => term(scope))].join(', ')}}`;
+  const members = [term(scope), ...Array.from({ length: random.whole(3) }, () => term(scope))];
+  // OPA loops over a set literal as it is written, so it can meet one value twice (docs/builtins.md). `or` makes a real set of it.
+  return members.length === 1 ? `{${members[0]}}` : `or({${members.join(', ')}}, set())`;
 }
 
 function comprehension(scope: Scope, kind: Kind): string {

@@ -41,7 +41,7 @@ type problem struct {
 }
 
 // deadline ends evaluations that would take too long to compare.
-const deadline = time.Second
+const deadline = 200 * time.Millisecond
 
 // patience limits the time for all inputs of one policy. Some generated policies reach the deadline with every input.
 const patience = 5 * time.Second
