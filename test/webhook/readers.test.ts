@@ -53,7 +53,7 @@ async function shared(count: number, options: Parameters<typeof start>[0] = {}) 
   return { ...running, readers };
 }
 
-let now: Partial<Pick<ServerOptions, 'claims' | 'notReady' | 'record'>> = {};
+let now: { -readonly [Key in 'claims' | 'notReady' | 'record']?: ServerOptions[Key] } = {};
 const { server, readers, events } = await shared(2, {
   claims: async (body) => now.claims?.(body),
   notReady: () => now.notReady?.() ?? [],
