@@ -3,6 +3,7 @@ import { at, isRecord, listAt, type Members, textsAt } from '../../../attest/mem
 import { parseJson } from '../../../attest/parse.ts';
 import { EngineError } from '../../error.ts';
 import type { Block, Operand, Plan, PlanFunction, Statement, Step } from './ir.ts';
+import { negatedBlock } from './negation.ts';
 
 /** Refuses a plan that this version does not know, so that no statement of it is left out. */
 export function refusePlan(why: string): never {
@@ -118,7 +119,7 @@ const STEPS: ReadonlyMap<string, (fields: Members) => Step> = new Map<string, (f
       block: blockOf(f['block']),
     }),
   ],
-  ['NotStmt', (f) => ({ type: 'NotStmt', block: blockOf(f['block']) })],
+  ['NotStmt', (f) => ({ type: 'NotStmt', block: negatedBlock(blockOf(f['block'])) })],
   ['AssignIntStmt', (f) => ({ type: 'AssignIntStmt', value: numberOf(f, 'value'), ...target(f) })],
   ['AssignVarStmt', (f) => ({ type: 'AssignVarStmt', source: operand(f, 'source'), ...target(f) })],
   ['AssignVarOnceStmt', (f) => ({ type: 'AssignVarOnceStmt', source: operand(f, 'source'), ...target(f) })],

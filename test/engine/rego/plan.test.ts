@@ -63,6 +63,42 @@ describe('a module of our own', () => {
     ]);
   });
 
+  it('negates a lookup among rules and data', async () => {
+    const lookups = [
+      'flat[name].on',
+      'flat[name]',
+      'deep[name]',
+      'deep[name][part]',
+      'deep[name].on == true',
+    ];
+    const rules = 'yes := {"on": true}\nno := {"on": false}\nempty := {}\noff := false\nnever if input.x';
+    const lists = lookups.map(
+      (one) => `[name | some name in input; some part in ["on"]; part; not data.${one}]`,
+    );
+    const texts = [
+      `package flat\n${rules}`,
+      `package deep\n${rules}\ninner.on := true`,
+      `package main\ndeny := [${lists}]`,
+    ];
+    const { wasm } = await toolchain.build(
+      texts.map((text, index) => ({ file: `${index}.rego`, text })),
+      { entrypoints: ['main/deny'] },
+    );
+    const stored = { stored: { on: true }, bare: {} };
+    const names = ['yes', 'no', 'empty', 'off', 'never', 'inner', 'stored', 'bare', 'other'];
+    const rego = loadRego(wasm, {
+      data: Buffer.from(JSON.stringify({ flat: stored, deep: stored })),
+      builtins,
+    });
+    expect(ask(rego, names)).toEqual([
+      ['no', 'empty', 'off', 'never', 'inner', 'bare', 'other'],
+      ['off', 'never', 'inner', 'other'],
+      ['off', 'never', 'other'],
+      ['no', 'empty', 'off', 'never', 'bare', 'other'],
+      ['no', 'empty', 'off', 'never', 'bare', 'other'],
+    ]);
+  });
+
   it('calls the rule that a variable names, and looks into the data if there is none', async () => {
     const other = {
       file: 'other.rego',

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Corrects OPA's plan for `not data.rules[name].member`. A negated expression holds if the end of its block is reached. But OPA plans a
+// lookup among rules in inner blocks, and whether the end is reached says nothing about them. A rule could miss a denial that way.
+import type { Block, Statement } from './ir.ts';
+
+/** Rewrites the block of a `not`, so that it ends the surrounding block exactly if the lookup in it has a value. */
+export const negatedBlock = (block: Block): Block => branched(block, 1) ?? block;
+
+/** Makes each way through a block on which the expression holds leave `depth` further blocks. */
+function leaving(block: Block, depth: number, { at }: Statement): Block {
+  return branched(block, depth) ?? [...block, { type: 'BreakStmt', index: depth, at }];
+}
+
+/** As `leaving`, for a block that ends with a lookup among rules; undefined for any other block. */
+function branched(block: Block, depth: number): Block | undefined {
+  const last = block.at(-1);
+  if (last === undefined) return undefined;
+  const among = isDynamicCall(last) ? last : triedRules(block, last);
+  if (among === undefined) return undefined;
+  const rewritten = block.map((one): Statement => {
+    if (one === among && one.type === 'BlockStmt')
+      return { ...one, blocks: one.blocks.map((inner) => leaving(inner, depth + 1, one)) };
+    // A loop counts as two blocks.
+    return one === last && one.type === 'ScanStmt'
+      ? { ...one, block: leaving(one.block, depth + 2, one) }
+      : one;
+  });
+  return [...rewritten, { type: 'BreakStmt', index: 0, at: last.at }];
+}
+
+const firstIn = (one: Statement | undefined): Statement | undefined =>
+  one?.type === 'BlockStmt' ? one.blocks[0]?.[0] : undefined;
+
+/** Whether a statement calls a rule by its computed name. OPA puts three blocks around that call. */
+const isDynamicCall = (one: Statement): boolean => firstIn(firstIn(firstIn(one)))?.type === 'CallDynamicStmt';
+
+/**
+ * Finds the other form of a lookup, and returns its first statement. That statement tries each rule in a block of its own. The names of the
+ * rules are then put into a set, and a loop tries the data under all other names.
+ */
+function triedRules(block: Block, last: Statement): Statement | undefined {
+  if (last.type !== 'ScanStmt') return undefined;
+  const skip = last.block.find((one) => one.type === 'NotStmt')?.block[0];
+  if (skip?.type !== 'DotStmt' || skip.source.kind !== 'local') return undefined;
+  const names = skip.source.local;
+  const tried = block[block.findIndex((one) => one.type === 'MakeSetStmt' && one.target === names) - 1];
+  return tried?.type === 'BlockStmt' ? tried : undefined;
+}
