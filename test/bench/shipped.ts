@@ -2,6 +2,7 @@
 // Compares the cost of all shipped rules with that of the bench's 24.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stringify } from 'yaml';
 import type { Document } from '../../engine/manifest/index.ts';
 import type { Policy } from '../../engine/policy/index.ts';
 import { inputFor } from '../../engine/policy/input.ts';
@@ -43,7 +44,7 @@ export async function benchShipped(o: {
 }): Promise<string> {
   const cwd = join(o.directory, 'shipped');
   writeCorpus(join(cwd, 'input'), OBJECTS);
-  writeFileSync(join(cwd, 'parameters.json'), JSON.stringify(PARAMETERS));
+  writeFileSync(join(cwd, 'parameters.yaml'), stringify(PARAMETERS, { aliasDuplicateObjects: false }));
   const command = (name: string, ...flags: string[]): Command => ({
     program: process.execPath,
     args: [LAUNCHER, 'check', 'input', ...flags],
@@ -53,7 +54,7 @@ export async function benchShipped(o: {
   });
   const [few, all] = [
     command('bench', '--policy', BENCH),
-    command('shipped', '--policy', SHIPPED, '--parameters', 'parameters.json'),
+    command('shipped', '--policy', SHIPPED, '--parameters', 'parameters.yaml'),
   ];
   const whole = await compare(checking(few), checking(all), o.runs);
   for (const { output } of [few, all])
