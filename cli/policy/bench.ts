@@ -21,6 +21,7 @@ import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { withOthers } from '../../project/discover/documents.ts';
 import { readWhole } from '../../project/discover/reading.ts';
+import { withTypedFiles } from '../../project/discover/typed_files.ts';
 import { readSource } from '../../project/files/read.ts';
 import { mergeMaps } from '../../project/policies/maps.ts';
 import type { PolicySources } from '../../project/policies/sources.ts';
@@ -177,7 +178,7 @@ function parametersOf(args: Args, { entries }: CompiledPolicy, { yaml }: Workben
 async function documentsAt(
   path: string,
   io: Io,
-  { installation, styles }: Pick<Workbench, 'installation'> & Pick<Policy, 'styles'>,
+  { installation, ...policy }: Pick<Workbench, 'installation'> & Pick<Policy, 'styles' | 'rules'>,
 ): Promise<readonly Document[]> {
   const { toolchain } = installation;
   const reader = openYamlReader(toolchain);
@@ -185,7 +186,8 @@ async function documentsAt(
     ...{ toolchain, reader, now: io.now(), environ: io.env, stdin: io.stdin },
     ...{ environment: undefined, namespace: undefined, isExcluded: () => false },
   });
-  return withOthers(read, [{ styles }], { reader, isSigned: false }).all;
+  const how = { reader, isSigned: false };
+  return withOthers(withTypedFiles(read, [policy], how), [policy], how).all;
 }
 
 async function ownCall(args: Args, io: Io, { installation }: Workbench): Promise<Call> {
@@ -212,9 +214,9 @@ async function inputsOf(
   if (path === undefined)
     throw new UsageError('--input is missing', 'name manifests to evaluate, or use --entrypoint PATH');
   const styles = stylesOf(compiled.entries);
-  const documents = await documentsAt(path, io, { installation, styles });
-  const frame = { phase: 'check', operation: 'CREATE', context: '{}' } as const;
   const rules = compiled.entries.map(({ rule }) => rule);
+  const documents = await documentsAt(path, io, { installation, styles, rules });
+  const frame = { phase: 'check', operation: 'CREATE', context: '{}' } as const;
   const ofStyle = (style: Style): readonly Uint8Array[] =>
     style === 'set'
       ? [setInputFor(rules, documents, frame).input]

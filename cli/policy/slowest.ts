@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures each rule of a policy alone, for `policy bench`.
-import { expressionOf } from '../../engine/policy/entrypoint.ts';
+import { expressionOf, fileCondition } from '../../engine/policy/entrypoint.ts';
 import type { Entry, Style } from '../../engine/policy/rule.ts';
 import type { RegoProgram } from '../../engine/rego/index.ts';
 import type { RegoSource } from '../../engine/toolchain/rego.ts';
@@ -25,7 +25,12 @@ export function rulesAlone(entries: readonly Entry[]): {
 } {
   const rules = byRule(entries);
   const lines = rules.flatMap(([, own], index) =>
-    own.map((entry) => `rule${index} contains value if value := ${expressionOf(entry)}`),
+    own.flatMap((entry) => [
+      `rule${index} contains value if {`,
+      ...fileCondition(entry.rule, entries),
+      `value := ${expressionOf(entry)}`,
+      '}',
+    ]),
   );
   return {
     source: {

@@ -32,7 +32,7 @@ function ruleOf(entry: Entry, _index: number, entries: readonly Entry[]): string
 export const expressionOf = ({ path, rule }: Entry): string => `${reference(path)}${withParameters(rule)}`;
 
 /** Keeps rules for files and rules for objects apart. A policy without rules for files never gets a file, and needs no condition. */
-function fileCondition({ style, fileTypes }: Rule, entries: readonly Entry[]): readonly string[] {
+export function fileCondition({ style, fileTypes }: Rule, entries: readonly Entry[]): readonly string[] {
   if (fileTypes !== undefined) return [`\tinput.file.type in ${JSON.stringify(fileTypes)}`];
   const isMixed = style === 'native' && entries.some(({ rule }) => rule.fileTypes !== undefined);
   return isMixed ? ['\tnot input.file'] : [];

@@ -83,6 +83,8 @@ export function setRule(module: RegoModuleInfo, code: string): Rule {
   const rule: Rule = { ...nativeRule(module, code), style: 'set' };
   if (rule.actsAt === 'admission')
     throw metadataError(module, ['metadata "custom.acts_at" of a rule over a set must be check']);
+  if (rule.fileTypes !== undefined)
+    throw metadataError(module, ['metadata "custom.file_types" must be absent in a rule over a set']);
   const kinds = at(annotationOf(module), 'custom', 'kinds');
   if (kinds === undefined) return { ...rule, actsAt: 'check' };
   if (Array.isArray(kinds) && kinds.length > 0 && kinds.every(isKind))

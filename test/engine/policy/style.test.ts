@@ -15,6 +15,25 @@ const native = (name: string, rules: readonly string[], file?: string): RegoModu
 const offered = (modules: readonly RegoModuleInfo[], namespaces = DEFAULT_NAMESPACES): readonly string[] =>
   entriesOf(modules, namespaces).map(({ key, effect, rule }) => `${key} ${effect} ${rule.code}`);
 
+describe('a rule over a set', () => {
+  const name = 'countersign.set.pod.one_budget';
+  const stating = (more: object): readonly RegoModuleInfo[] => {
+    const custom = { severity: 'low', controls: [], remedy: 'mend it', ...more };
+    return [moduleOf(name, ['deny'], { annotations: [annotationOf(name, { custom })] })];
+  };
+
+  it('acts in checks, on the kinds that it names', () => {
+    expect(entriesOf(stating({ kinds: ['Pod'] }), DEFAULT_NAMESPACES)).toMatchObject([
+      { rule: { code: 'pod.one-budget', style: 'set', actsAt: 'check', kinds: ['Pod'] } },
+    ]);
+  });
+
+  it.each([{ kinds: [] }, { kinds: ['pods'] }, { acts_at: 'admission' }, { file_types: ['dockerfile'] }])(
+    'is refused with metadata that would keep it from finding anything: %j',
+    (more) => expect(thrownBy(() => offered(stating(more)))).toMatchObject({ code: 'POLICY_METADATA' }),
+  );
+});
+
 describe('a native rule', () => {
   it('is a package below countersign.rules with deny, warn or both', () => {
     const name = 'countersign.rules.pod.host_path';
