@@ -58,7 +58,7 @@ export function objectId(object: FindingObject): string {
 /** Orders findings by object, rule, path and message, so that the same Decision prints the same text on every machine. */
 export function compareFindings(a: Finding, b: Finding): number {
   return (
-    bytewise(objectId(a.object), objectId(b.object)) ||
+    (a.object === b.object ? 0 : bytewise(objectId(a.object), objectId(b.object))) ||
     bytewise(a.rule, b.rule) ||
     bytewise(a.path ?? '', b.path ?? '') ||
     bytewise(a.message, b.message) ||

@@ -44,6 +44,8 @@ it('no rule fails on a member that is null', async () => {
     builtins: openRegoBuiltins(directory),
   };
   const policy = loadPolicy(compiled, facts);
+  // A builtin that only OPA's program answers would add its start to every check.
+  expect(() => loadPolicy(compiled, { name: 'all', revision: '', parameters: {}, data: {} })).not.toThrow();
   const examples = shippedCodes(policies).flatMap((code) => [
     ...(readRulePage(policies, code)?.markdown ?? '').matchAll(/```yaml\n(apiVersion:[\s\S]*?)```/g),
   ]);

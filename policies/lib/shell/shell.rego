@@ -47,8 +47,11 @@ prints_secret(script) if {
 }
 
 # Leaves out the lines between `{` and `} > file`.
-_without_redirected_groups(script) := regex.replace(script, `(?m)^\s*\{\n([ \t]*[^\s}].*\n)*\s*\} *>>? *[^&\s]`, "") if {
+_without_redirected_groups(script) := strings.replace_n(groups, script) if {
 	regex.match(`\n\s*\} *>`, script)
+
+	# regex.replace would start the program of OPA in each check, which takes longer than all rules.
+	groups := {found[0]: "" | some found in regex.find_all_string_submatch_n(`(?m)^\s*\{\n([ \t]*[^\s}].*\n)*\s*\} *>>? *[^&\s]`, script, -1)}
 } else := script
 
 _has_secret(text) if regex.match(`\$\{\{\s*(secrets\.[\w-]+|github\.token|(?i:tojson)\(secrets\))\s*\}\}`, text)
