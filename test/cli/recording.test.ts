@@ -152,6 +152,20 @@ describe('a server whose ledger goes away', () => {
     await recorder.close();
   });
 
+  it('looks after the ledger of an idle server too', async () => {
+    const state = join(base, 'idle');
+    const { io } = listener();
+    await (await openRecording({ state }, { ...key, now: io.now, log: logOf(io) })).close();
+    const indexing = startIndexing({ state }, logOf(io), { everyMs: 20, busyRecords: 2, longestMs: 100 });
+    await indexing.now();
+    const other = openRecorder({ directory: state, key: key.source });
+    await other.record(statement('a'));
+    await other.close();
+    while (indexed(state) === 0) await sleep(20);
+    await indexing.stop();
+    expect(indexed(state)).toBe(1);
+  });
+
   it('says once that the index cannot be made', async () => {
     const state = join(base, 'unindexed');
     const { io, lines } = listener();

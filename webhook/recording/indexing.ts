@@ -24,7 +24,7 @@ export interface IndexingPace {
   readonly everyMs: number;
   /** If so many records arrive between two updates, the server is busy and the update is skipped. */
   readonly busyRecords: number;
-  /** The longest time for which updates are skipped. */
+  /** The longest time for which updates are skipped, because the server is busy or has no new records. */
   readonly longestMs: number;
 }
 
@@ -48,10 +48,12 @@ export function startIndexing(place: LedgerPlace, log: Log, pace = PACE): Indexi
   let told: string | undefined;
   let growth: Growth | undefined;
   let running = Promise.resolve();
+  let updatedMs = 0;
 
   async function turn(): Promise<void> {
     if (!isWanted || isStopped) return;
     isWanted = false;
+    updatedMs = performance.now();
     const measured = (now: Growth): void => {
       const message = growth === undefined ? fullDiskWarning(now) : undefined;
       if (message !== undefined) log({ level: 'warn', event: 'ledger', message });
@@ -74,6 +76,8 @@ export function startIndexing(place: LedgerPlace, log: Log, pace = PACE): Indexi
   };
   const rush = openRush(pace);
   const timer = setInterval(() => {
+    // Records also grow old on an idle server, and retention must see the days pass.
+    isWanted ||= performance.now() - updatedMs >= pace.longestMs;
     if (!rush.isOn()) void next();
   }, pace.everyMs);
   timer.unref();
