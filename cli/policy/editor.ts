@@ -64,12 +64,16 @@ rules:
       ignore:
         files: [${LIBRARIES}/]
     comprehension-term-assignment: *own-files
+    pointless-reassignment: *own-files
   bugs:
+    inconsistent-args: *own-files
     rule-shadows-builtin: *own-files
+    var-shadows-builtin: *own-files
   performance:
     non-loop-expression: *own-files
   idiomatic:
     equals-pattern-matching: *own-files
+    use-some-for-output-vars: *own-files
     # The folder of a rule is CATEGORY/NAME, without countersign/rules.
     directory-package-mismatch:
       level: ignore

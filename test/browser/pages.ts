@@ -47,6 +47,18 @@ export function writePages(folder: string): readonly PageFile[] {
     page('many', 'Denied: ', 1, input('many.yaml', many.join('\n---\n'))),
     page('foreign', 'Denied: ', 1, '--schema', 'off', input('foreign.yaml', foreign)),
     ...auditPages(folder),
+    ...rulePages(join(folder, 'rules')),
+  ];
+}
+
+/** The index and one page of the site about the shipped rules. */
+function rulePages(site: string): readonly PageFile[] {
+  execFileSync(process.execPath, ['cli/launcher.cjs', 'policy', 'doc', 'policies', '-o', site], {
+    cwd: ROOT,
+  });
+  return [
+    { name: 'rules', file: join(site, 'index.html'), heading: 'Rules' },
+    { name: 'rule', file: join(site, 'pod.host-ports.html'), heading: 'pod.host-ports: ' },
   ];
 }
 

@@ -5,6 +5,8 @@ import { missingReads, readingsOf, unreadPackages, withoutTests } from '../../..
 import { isNative } from '../../../engine/policy/rule.ts';
 import type { RegoModuleInfo, RegoToolchain } from '../../../engine/toolchain/rego.ts';
 import type { AuthoredPolicy, AuthoredRule } from '../authored.ts';
+import type { Workbench } from '../workbench.ts';
+import { controlRemarks } from './controls.ts';
 import { importRemarks } from './imports.ts';
 import { inputRemarks } from './input.ts';
 import { keyRemarks, schemaRemarks } from './metadata.ts';
@@ -12,10 +14,8 @@ import { pageRemarks } from './page.ts';
 import { lineOf, type Remark } from './remark.ts';
 
 /** All remarks about a policy, sorted by place. */
-export async function remarksOf(
-  policy: AuthoredPolicy,
-  toolchain: RegoToolchain,
-): Promise<readonly Remark[]> {
+export async function remarksOf(policy: AuthoredPolicy, bench: Workbench): Promise<readonly Remark[]> {
+  const { toolchain } = bench;
   const modules = policy.modules.filter((module) => !isTest(module));
   const loaded = [
     ...policy.modules,
@@ -26,6 +26,7 @@ export async function remarksOf(
     ...policy.rules.filter(({ rule }) => isNative(rule.style)).flatMap((rule) => nativeRemarks(rule, policy)),
     ...policy.rules.flatMap((rule) => [...schemaRemarks(rule), ...untested(rule, policy)]),
     ...modules.flatMap((module) => [...keyRemarks(module), ...prints(module)]),
+    ...controlRemarks(policy, bench),
     ...unchosenPackages(policy),
     ...(await undefinedData(policy, toolchain)),
     ...(await unformatted(policy, toolchain)),

@@ -45,7 +45,7 @@ async function lint(task: PolicyTask): Promise<ExitCode> {
   const policy = await readAuthored(task, args.list('data'));
   const { sources, libraries, rules } = policy;
   await bench.toolchain.check([...sources, ...libraries], { strict: true });
-  const problems = (await remarksOf(policy, bench.toolchain)).filter(
+  const problems = (await remarksOf(policy, bench)).filter(
     (remark) => !skipped.includes(remark.check) && !isIgnored(remark, sources),
   );
   const summary = `${plural(problems.length, 'problem')} in ${plural(sources.length, 'file')}, ${plural(rules.length, 'rule')}`;

@@ -4,7 +4,7 @@
 # description: Each workload says whether its data is public, internal or confidential.
 # custom:
 #   severity: high
-#   controls: [iso27001:A.8.9]
+#   controls: [iso27001:A.5.12]
 #   evidence_from: [Deployment, StatefulSet, DaemonSet, CronJob]
 #   remedy: set the label data-class to public, internal or confidential
 package countersign.rules.company.data_class

@@ -4,7 +4,7 @@
 # description: A rule with mistakes.
 # custom:
 #   severity: low
-#   controls: []
+#   controls: [iso27001:A.8.99, ours:1]
 #   remedy: lower the number
 package countersign.rules.custom.b
 

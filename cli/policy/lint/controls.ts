@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+import { readFramework, shippedFrameworks } from '../../report/controls/framework.ts';
+import { unknownControls } from '../../report/controls/unknown.ts';
+import type { AuthoredPolicy } from '../authored.ts';
+import type { Workbench } from '../workbench.ts';
+import { lineOf, type Remark } from './remark.ts';
+
+/** Finds controls that a shipped framework does not have. Other prefixes may belong to a framework of the author. */
+export function controlRemarks(
+  { rules, sources }: AuthoredPolicy,
+  { installation: { policies }, yaml }: Workbench,
+): readonly Remark[] {
+  const naming = rules.filter(({ rule }) => rule.controls.length > 0);
+  if (naming.length === 0) return [];
+  const frameworks = shippedFrameworks(policies).map((name) => readFramework(name, policies, yaml()));
+  return naming.flatMap(({ rule, file }) => {
+    const own = { rules: [rule], sources: sources.filter((source) => source.file === file) };
+    return frameworks
+      .flatMap((framework) => unknownControls(framework, [own]))
+      .map(
+        ({ message, location }): Remark => ({
+          check: 'metadata',
+          ...lineOf(file),
+          ...location,
+          message,
+          hint: 'correct the entry in custom.controls',
+        }),
+      );
+  });
+}
