@@ -50,6 +50,10 @@ function create(args: Args, io: Io): ExitCode {
     createFile(join(folder, file), text);
     io.out(`${oneLine(join(folder, file))}: ${purpose}\n`);
   }
+  const entry = oneLine(`policies: [{path: ${JSON.stringify(root)}}]`);
+  io.out(
+    `\ncheck uses the rule only with --policy ${oneLine(shellWord(root))}, or with ${entry} in countersign.yaml\n`,
+  );
   io.out(`\nnext: countersign policy test ${oneLine(shellWord(root))} --watch\n`);
   return 0;
 }

@@ -36,6 +36,12 @@ describe('policy new', () => {
     expect([(await policy(`new ${words}`)).exit, readdirSync('.')]).toEqual([2, []]);
   });
 
+  it('says how check gets the rule', async () => {
+    expect((await policy('new a/b -o rules')).out).toContain(
+      'check uses the rule only with --policy rules, or with policies: [{path: "rules"}] in countersign.yaml\n',
+    );
+  });
+
   it('keeps a rule that exists', async () => {
     put('policies/a/b/b.rego', 'mine');
     expect([(await policy('new a/b')).exit, read('policies/a/b/b.rego')]).toEqual([2, 'mine']);
