@@ -83,8 +83,11 @@ export function observe(counted: CountedDecision, code: string, rules: RuleFacts
   const faulty = Math.max(new Set(listed.map(({ object }) => object)).size, Math.min(found, 1));
   const acts = actsIn(decision, code, rules);
   // A record does not list the types of its files, but a rule about files runs only on its own types.
-  const isAboutFiles = rules.metadata.get(code)?.fileTypes !== undefined;
-  const present = isAboutFiles ? (decision.passed[code] ?? 0) + faulty : subjectsOf(counted, [code], rules);
+  const types = rules.metadata.get(code)?.fileTypes;
+  // A change may have no Dockerfile or plan. But without a report it was not scanned, which must not count as "not applicable".
+  const needsReport = types?.includes('gitlab-report') === true && Object.hasOwn(decision.passed, code);
+  const files = Math.max((decision.passed[code] ?? 0) + faulty, Number(needsReport));
+  const present = types === undefined ? subjectsOf(counted, [code], rules) : files;
   const subjects = acts ? present : 0;
   const passed = Math.max(0, Math.min(decision.passed[code] ?? 0, subjects - faulty - unlisted));
   const stopped = isStopped(decision);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the Projects of a report, and the ledger of each.
 
+import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { EngineError } from '../../../engine/error.ts';
 import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { locateLedger } from '../../../project/ledger/place.ts';
 import { findProject, stateOf } from '../../../project/project.ts';
@@ -16,6 +18,18 @@ type ReportedProject = Pick<ProjectQuestion, 'found' | 'place' | 'project'>;
 export function oneProject(args: Args, reader: YamlReader): ReportedProject {
   const found = findProject(args.text('project'), reader);
   return { found, place: ledgerPlace(args, found), project: found && basename(found.directory) };
+}
+
+/** @throws {EngineError} INPUT_EMPTY in a folder where Countersign was never set up */
+export function refuseFresh({ found, place }: ReportedProject): void {
+  if (found !== undefined || place.url !== undefined || existsSync(place.state)) return;
+  throw new EngineError(
+    'INPUT_EMPTY',
+    `there is no Project, and there are no records in ${JSON.stringify(place.state)}`,
+    {
+      hint: 'run countersign init and record checks with --record, or name existing records with --project or --state',
+    },
+  );
 }
 
 /** @throws {UsageError} if Projects share a ledger, because the records of one would count as evidence for the other */

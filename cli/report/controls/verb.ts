@@ -21,7 +21,7 @@ import { controlsCsv } from './csv.ts';
 import { readFramework, shippedFrameworks } from './framework.ts';
 import { GITLAB_FLAGS, pushStatus, pushTargets } from './gitlab.ts';
 import { controlsOscal } from './oscal.ts';
-import { allProjects } from './projects.ts';
+import { allProjects, refuseFresh } from './projects.ts';
 import { controlsText } from './text.ts';
 
 type Writer = (assessment: Assessment, now: Date) => string;
@@ -102,6 +102,7 @@ async function assess(question: Omit<ProjectQuestion, 'found' | 'place' | 'proje
   const { args, reader, framework, span } = question;
   const environments: EnvironmentAssessment[] = [];
   for (const project of allProjects(args, reader)) {
+    refuseFresh(project);
     const { problems, environments: own } = await assessProject({ ...question, ...project });
     if (problems.length > 0)
       throw new EngineError('POLICY_METADATA', 'the mapping of rules to controls has faults', {

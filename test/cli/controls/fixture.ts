@@ -13,6 +13,7 @@ const about = (...evidenceFrom: string[]): RuleMetadata => ({ title: 't', contro
 const FACTS = {
   metadata: new Map<string, RuleMetadata>([
     ['own.plan', { ...about('files'), fileTypes: ['terraform-plan'], actsAt: 'check' }],
+    ['own.scan', { ...about('files'), fileTypes: ['gitlab-report'], actsAt: 'check' }],
     ['pod.privileged', about('workloads')],
     ['pod.other', about('workloads')],
     ['net.tls', about('Ingress')],

@@ -102,6 +102,15 @@ describe('a control with rules', () => {
     ]);
   });
 
+  it('has a gap if a change went through without the report that a rule in use is about', () => {
+    const statusOf = (...counts: number[]): string =>
+      assessed(
+        { codes: ['own.scan'] },
+        counts.map((count) => ({ phase: 'check', passed: { 'own.scan': count } })),
+      ).status;
+    expect([statusOf(1), statusOf(0), statusOf(1, 0)]).toEqual(['covered', 'gap', 'gap']);
+  });
+
   it('counts an object once, however many rules judged it', () => {
     const both = { ...ofKinds('ConfigMap', 'Job', 'Pod'), passed: { [rule]: 3, 'pod.other': 3 } };
     const { judged, denials, waivers, letThrough } = assessed({ codes: ['pod.other', rule] }, [

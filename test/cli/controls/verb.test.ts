@@ -55,6 +55,15 @@ describe('report controls', () => {
     );
   });
 
+  it('says how to begin if there is neither a Project nor a state folder', async () => {
+    const argv = ['report', 'controls', '--framework', 'iso27001', '--state', join(root, 'none')];
+    expect(await countersign(argv, world)).toMatchObject({
+      exit: 3,
+      out: '',
+      err: expect.stringContaining('[INPUT_EMPTY]\nhint: run countersign init'),
+    });
+  });
+
   it('refuses an unknown control with its line, and leaves no earlier pass in GitLab', async () => {
     const rego = put(
       'own.rego',
