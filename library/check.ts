@@ -17,7 +17,7 @@ import { withPlaces } from '../project/discover/places.ts';
 import { withReading } from '../project/discover/reading.ts';
 import { schemaOf } from '../project/discover/schema.ts';
 import type { ReadSources } from '../project/discover/sources.ts';
-import { objectsBesideDockerfiles, withTypedFiles } from '../project/discover/typed_files.ts';
+import { missingFiles, objectsBesideDockerfiles, withTypedFiles } from '../project/discover/typed_files.ts';
 import type { Host, Teller } from '../project/host.ts';
 import { findInstallation } from '../project/installation.ts';
 import { type Prepared, prepare } from '../project/policies/prepare.ts';
@@ -61,7 +61,7 @@ async function judge(inputs: ReadSources, frame: Frame): Promise<Decision> {
   const read = withOthers(withTypedFiles({ inputs, all: own, unread }, policies, how), policies, how);
   const { all } = read;
   const { sources, warnings, unstable } = read.inputs;
-  for (const text of [...warnings, ...prepared.warnings]) host.warn(text);
+  for (const text of [...warnings, ...prepared.warnings, ...missingFiles(all, policies)]) host.warn(text);
   for (const text of prepared.notes) host.note(text);
   const customKinds = all.some(isDefinition) ? readCustomKinds(all) : undefined;
   const scopes = { customKinds, stated: found?.project.customKinds };

@@ -14,7 +14,11 @@ import { type JudgedObjects, withOthers } from '../../project/discover/documents
 import { withPlaces } from '../../project/discover/places.ts';
 import { lazyRenderer } from '../../project/discover/renderer.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
-import { objectsBesideDockerfiles, withTypedFiles } from '../../project/discover/typed_files.ts';
+import {
+  missingFiles,
+  objectsBesideDockerfiles,
+  withTypedFiles,
+} from '../../project/discover/typed_files.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import { type Prepared, prepare } from '../../project/policies/prepare.ts';
@@ -110,7 +114,8 @@ async function judgeWith(
   const origin = originOf(objects, args, io);
   const claims = await claimsFor(objects.documents, check, io);
   const { warn, note } = hostOf(io);
-  for (const text of [...objects.inputs.warnings, ...prepared.warnings]) warn(text);
+  const missing = settings.running === undefined ? missingFiles(objects.all, policies) : [];
+  for (const text of [...objects.inputs.warnings, ...prepared.warnings, ...missing]) warn(text);
   for (const text of [...prepared.notes, ...(claims?.notes ?? [])]) note(text);
   const people = isAsked
     ? await (await import('./people.ts')).askPeople({ args, io, found, environment, key, tokens })

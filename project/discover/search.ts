@@ -14,7 +14,7 @@ import { isBelow, type Layout, layoutOf } from './layout.ts';
 export interface LeftOut {
   readonly path: string;
   readonly reason: Reason | 'no objects' | 'tool' | 'unused' | 'library' | 'template';
-  /** Lists the files of a hidden folder of GitHub or GitLab. It is only called if rules judge pipelines. */
+  /** Lists the files of a hidden folder of GitHub or GitLab. It is only called if rules may judge pipelines. */
   readonly list?: () => readonly string[];
 }
 

@@ -4,6 +4,7 @@ import { lstatSync } from 'node:fs';
 import { EngineError, type Source } from '../../engine/index.ts';
 import {
   type Document,
+  FILE_TYPES,
   type FileType,
   fileTypeOfName,
   fileTypeOfText,
@@ -39,9 +40,7 @@ export function withTypedFiles(
   policies: readonly Pick<Policy, 'rules'>[],
   { reader, isSigned }: { readonly reader: YamlReader; readonly isSigned: boolean },
 ): JudgedObjects {
-  const types: Types = new Set(
-    policies.flatMap(({ rules }) => rules.flatMap((rule) => rule.fileTypes ?? [])),
-  );
+  const types = typesOf(policies);
   const known = new Set(read.all.map(({ file }) => file));
   // Without a rule for it, a Dockerfile is refused here. So is an empty report, which would otherwise count as a clean one.
   const named = read.inputs.sources
@@ -63,8 +62,38 @@ export function withTypedFiles(
   return { inputs: found.inputs, all, unread: [...read.unread, ...found.unread] };
 }
 
-const isWanted = (source: Source, types: Types): boolean =>
-  types.has(fileTypeOfName(source.name) ?? fileTypeOfText(source.bytes));
+/** The types of the files that were named or found beside these objects. A check without rules at hand cannot know which of them matter. */
+export function typesBeside(
+  { sources, searched }: ReadSources,
+  objects: readonly Document[],
+): readonly FileType[] {
+  const known = new Set(objects.map(({ file }) => file));
+  const opened = [...sources, ...(searched?.others ?? [])].filter(({ name }) => !known.has(name));
+  const closed = listed(searched?.leftOut ?? []).filter(
+    (one) => fileTypeOfName(one.path) !== undefined && mayOpen(one),
+  );
+  const types = new Set([...opened.map(typeOf), ...closed.map(({ path }) => fileTypeOfName(path))]);
+  return FILE_TYPES.filter((type) => types.has(type));
+}
+
+/** Warns about rules for plans or reports that got no such file. Git usually ignores these files, so a search leaves them out. */
+export const missingFiles = (
+  documents: readonly Pick<Document, 'fileType'>[],
+  policies: readonly Pick<Policy, 'rules'>[],
+): readonly string[] =>
+  [...typesOf(policies)]
+    .filter((type) => GENERATED.has(type) && !documents.some(({ fileType }) => fileType === type))
+    .map(
+      (type) => `the rules for files of type ${type} judged nothing: name such a file beside the manifests`,
+    );
+
+const typesOf = (policies: readonly Pick<Policy, 'rules'>[]): Types =>
+  new Set(policies.flatMap(({ rules }) => rules.flatMap((rule) => rule.fileTypes ?? [])));
+
+const typeOf = (source: Source): FileType | undefined =>
+  fileTypeOfName(source.name) ?? fileTypeOfText(source.bytes);
+
+const isWanted = (source: Source, types: Types): boolean => types.has(typeOf(source));
 
 /** A Kubernetes object stays one under any file name, because somebody could apply it. */
 function typed(document: Document, types: Types): Document {
@@ -117,10 +146,7 @@ function foundFiles(inputs: ReadSources, types: Types, reader: YamlReader): Judg
 
 /** Opens the wanted files that the search left out for their name, or because their folder is hidden. */
 function withOpened(searched: Searched, types: Types): Searched {
-  const listed = searched.leftOut.flatMap(
-    (one): readonly LeftOut[] => one.list?.().map((path) => ({ path, reason: 'hidden' })) ?? [one],
-  );
-  const { wanted = [], leftOut = [] } = Object.groupBy(listed, (one) =>
+  const { wanted = [], leftOut = [] } = Object.groupBy(listed(searched.leftOut), (one) =>
     types.has(fileTypeOfName(one.path)) && mayOpen(one) ? 'wanted' : 'leftOut',
   );
   return {
@@ -129,6 +155,12 @@ function withOpened(searched: Searched, types: Types): Searched {
     others: [...searched.others, ...wanted.map(({ path }) => readSource(path))],
   };
 }
+
+/** Replaces the hidden folders of GitHub and GitLab with their files. */
+const listed = (leftOut: readonly LeftOut[]): readonly LeftOut[] =>
+  leftOut.flatMap(
+    (one): readonly LeftOut[] => one.list?.().map((path) => ({ path, reason: 'hidden' })) ?? [one],
+  );
 
 /** The search has not looked at a file with another name than a manifest's. It may be a pipe, or a link out of the folder. */
 const mayOpen = ({ path, reason }: LeftOut): boolean =>

@@ -7,7 +7,11 @@ import { afterAll, expect, it } from '@jest/globals';
 import { FILE_TYPES, type FileType } from '../../engine/manifest/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { searchFolder } from '../../project/discover/search.ts';
-import { objectsBesideDockerfiles, withTypedFiles } from '../../project/discover/typed_files.ts';
+import {
+  missingFiles,
+  objectsBesideDockerfiles,
+  withTypedFiles,
+} from '../../project/discover/typed_files.ts';
 import { countersign } from './world.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'countersign-typed-'));
@@ -75,6 +79,15 @@ it('counts an empty report as an error, and signs for nothing without it', () =>
   expect(() => found({ Dockerfile: 'FROM a\n' }, FILE_TYPES, true)).toThrow(
     'no Kubernetes objects to sign for',
   );
+});
+
+it('warns if rules for plans or reports got no such file', () => {
+  const rule = { code: 'a.b', style: 'native', title: '', severity: 'low', controls: [] } as const;
+  const policies = [{ rules: [{ ...rule, fileTypes: FILE_TYPES }] }];
+  expect(missingFiles([{}, { fileType: 'gitlab-report' }], policies)).toEqual([
+    'the rules for files of type terraform-plan judged nothing: name such a file beside the manifests',
+  ]);
+  expect(missingFiles([{}], [{ rules: [rule] }])).toEqual([]);
 });
 
 const ruleOf = (name: string, more: string): string =>

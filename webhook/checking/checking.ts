@@ -40,7 +40,7 @@ export interface CheckParts {
   readonly customKinds: readonly CustomKind[];
 }
 
-/** The facts of a check that do not come from its body. The server itself has verified all of them. */
+/** The facts of a check that do not come from its body. The server itself has verified all of them but `unsent`. */
 export interface CheckFacts {
   readonly environment: string;
   readonly time: Date;
@@ -50,6 +50,8 @@ export interface CheckFacts {
   readonly oidc: readonly JsonObject[];
   /** The person or login that the token names. */
   readonly requester?: Requesting['requester'];
+  /** The types of the files that the caller found and did not send. They can only cause a refusal. */
+  readonly unsent?: readonly string[];
 }
 
 /** The result of a checked set, as plain values. */
@@ -87,6 +89,7 @@ export async function checkSet(body: Uint8Array, frame: CheckFrame, facts: Check
   const { environment, engine } = frame;
   const request = readRequest(body);
   const rules = limitedRules(frame.rules, request);
+  refuseUnsent(rules, facts);
   const documents = documentsOf(request, frame);
   const claims = await claimsFor(documents, environment, facts);
   const { minor = KUBERNETES_MINOR } = environment;
@@ -116,6 +119,18 @@ function limitedRules(rules: EnvironmentRules, { failOn }: CheckRequest): Enviro
     'REQUEST_SHAPE',
     `"failOn" is ${failOn}, but denials block from severity ${rules.failOn ?? 'low'} in this environment`,
     { hint: 'leave failOn out (--fail-on of check), or have it changed in the Project of the server' },
+  );
+}
+
+/** A local check would judge these files, so an allow without them could hide a denial. */
+function refuseUnsent({ policies }: EnvironmentRules, { unsent = [] }: CheckFacts): void {
+  const judged = new Set(policies.flatMap(({ rules }) => rules.flatMap(({ fileTypes = [] }) => fileTypes)));
+  const types = [...judged].filter((type) => unsent.includes(type));
+  if (types.length === 0) return;
+  throw new WebhookError(
+    'REQUEST_SHAPE',
+    `the environment has rules for the job's files of type ${types.join(', ')}, but a server judges only Kubernetes objects`,
+    { hint: 'check these files without --server; with --server, name only the manifests or use --exclude' },
   );
 }
 

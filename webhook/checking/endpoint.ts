@@ -46,6 +46,9 @@ export interface CheckEndpoint {
   settled(): Promise<void>;
 }
 
+const queryOf = ({ url = '' }: IncomingMessage): URLSearchParams =>
+  new URL(url, 'https://server').searchParams;
+
 export function openCheckEndpoint(frame: CheckEndpointOptions): CheckEndpoint {
   const { metrics, log, limits } = frame;
   const held: Held = { bytes: 0 };
@@ -66,11 +69,13 @@ export function openCheckEndpoint(frame: CheckEndpointOptions): CheckEndpoint {
       await useUp(caller, service);
       const { oidc } = caller;
       const requester = service.whoAsks(oidc);
+      const unsent = queryOf(request).getAll('unsent');
       const facts: CheckFacts = {
         environment,
         time: frame.now(),
         id: frame.newId(),
         oidc,
+        ...(unsent.length === 0 ? {} : { unsent }),
         ...(requester === undefined ? {} : { requester }),
       };
       const leftMs = limits.check.timeoutMs - (performance.now() - arrivedMs);
@@ -105,9 +110,7 @@ export function openCheckEndpoint(frame: CheckEndpointOptions): CheckEndpoint {
   function asked(request: IncomingMessage): { readonly service: CheckService; readonly environment: string } {
     if (request.method !== 'POST') throw new WebhookError('REQUEST_METHOD', 'the method must be POST');
     checkHeaders(request, bounds);
-    const [environment, second] = new URL(request.url ?? '', 'https://server').searchParams.getAll(
-      'environment',
-    );
+    const [environment, second] = queryOf(request).getAll('environment');
     if (environment === undefined || environment === '' || second !== undefined)
       throw new WebhookError('REQUEST_ENVIRONMENT', 'the address must name exactly one environment', {
         hint: 'send POST /v1/check?environment=NAME',

@@ -19,6 +19,8 @@ export interface Server {
 /** One question to a server. */
 interface Question extends Server {
   readonly environment: string;
+  /** The types of the files that the job found and does not send. */
+  readonly unsent?: readonly string[];
   /** The id token of the job. It is sent only to this server, after the certificate of the server is verified. */
   readonly token?: string;
   /** Two minutes by default. */
@@ -68,6 +70,8 @@ export async function askServer(request: object, question: Question): Promise<Ui
     );
   const url = new URL(question.url);
   url.searchParams.set('environment', environment);
+  // Earlier servers have no rules for files. They ignore this parameter, but would refuse a new member of the body.
+  for (const type of question.unsent ?? []) url.searchParams.append('unsent', type);
   const answer = await sent({ timeoutMs: TIMEOUT_MS, ...question, url }, body, {
     'content-type': 'application/json',
     accept: 'application/json',

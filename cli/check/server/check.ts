@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import { parseTrust, type Trust } from '../../../attest/index.ts';
 import type { Project } from '../../../engine/context/project.ts';
 import type { Decision } from '../../../engine/index.ts';
-import { type Document, readDocuments } from '../../../engine/manifest/index.ts';
+import { type Document, type FileType, readDocuments } from '../../../engine/manifest/index.ts';
 import { inNamespace, scopesOf } from '../../../engine/record/listable.ts';
 import { listSet, type ObjectSet, refuseDuplicates } from '../../../engine/record/set.ts';
 import type { Renderer } from '../../../engine/render/index.ts';
@@ -13,6 +13,7 @@ import { nothingIn, objectsIn } from '../../../project/discover/documents.ts';
 import { withPlaces } from '../../../project/discover/places.ts';
 import { lazyRenderer } from '../../../project/discover/renderer.ts';
 import type { ReadSources } from '../../../project/discover/sources.ts';
+import { typesBeside } from '../../../project/discover/typed_files.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { isBundle, isListing, reserve } from '../../../project/files/reserve.ts';
 import { findInstallation, type Installation } from '../../../project/installation.ts';
@@ -75,7 +76,7 @@ async function checkWith(
     isExcluded: isExcludedBy(args, found),
   };
   const read = await readSet(args, io, reading);
-  const { inputs, documents, set, skipped } = read;
+  const { inputs, documents, set, skipped, unsent } = read;
   const request = requestOf(args, read);
   const token = tokenOf(args, io);
   // The server records its decision before it answers, so a report that cannot be written must be noticed before.
@@ -83,7 +84,7 @@ async function checkWith(
   const asking = recorded(args, io, set, async () => {
     const since = io.now();
     const bytes = await withProgress(io, 'asking the server', () =>
-      askServer(request, { ...server, environment, ...(token === undefined ? {} : { token }) }),
+      askServer(request, { ...server, environment, unsent, ...(token === undefined ? {} : { token }) }),
     );
     return readAnswer(bytes, {
       host: server.url.host,
@@ -133,6 +134,8 @@ interface ReadSet {
   readonly namespace: string | undefined;
   readonly set: ObjectSet;
   readonly skipped: Skipped;
+  /** The types of the files that stay in the job, such as Dockerfiles. */
+  readonly unsent: readonly FileType[];
 }
 
 /** Reads and renders here, so that findings point to files of the job. Also lists the objects that the server must have read. */
@@ -163,7 +166,8 @@ async function readSet(
   const set = listSet(documents, false);
   refuseDuplicates(set);
   const skipped = skippedOf(inputs, read);
-  return { inputs: { ...inputs, sources }, documents: read, namespace, set, skipped };
+  const unsent = typesBeside(inputs, read);
+  return { inputs: { ...inputs, sources }, documents: read, namespace, set, skipped, unsent };
 }
 
 /** The files that the server judges. Those that were passed over here are not sent, because the server would read them. */

@@ -8,10 +8,21 @@ import { podOf, type Running, remove, type Shop, serve, shopOf } from './shop.ts
 
 jest.setTimeout(120_000);
 
+const FOR_FILES = `# METADATA
+# scope: package
+# title: t
+# description: d
+# custom: {severity: high, controls: [], remedy: r, file_types: [dockerfile, gitlab-ci]}
+package countersign.rules.job.files
+
+deny contains {"msg": "seen"}
+`;
+
 let shop: Shop;
 let server: Running;
 beforeAll(async () => {
   shop = await shopOf();
+  shop.put('server/policy/files.rego', FOR_FILES);
   server = await serve(shop);
 });
 afterAll(async () => {
@@ -46,6 +57,21 @@ describe('a check at a server', () => {
     shop.put('whole/.countersign/trust.json', readFileSync(shop.path('state/trust.json'), 'utf8'));
     shop.put('whole/web.yaml', podOf('web'));
     expect(await production('whole')).toMatchObject({ exit: 0 });
+  });
+
+  it('gives no decision if the job has files that the server has rules for', async () => {
+    shop.put('mixed/web.yaml', podOf('web'));
+    shop.put('mixed/.github/workflows/a.yml', 'name: a\n');
+    expect(await production('mixed')).toMatchObject({ exit: 0 });
+    shop.put('mixed/Dockerfile', 'FROM a\n');
+    shop.put('mixed/.gitlab-ci.yml', 'a: {script: b}\n');
+    expect(await production('mixed')).toMatchObject({
+      exit: 5,
+      out: '',
+      err: expect.stringContaining('files of type dockerfile, gitlab-ci, but'),
+    });
+    const excluded = ['--exclude', 'Dockerfile', '--exclude', '.gitlab-ci.yml'];
+    expect(await production('mixed', excluded)).toMatchObject({ exit: 0 });
   });
 
   it("denies with positions in the job's files, as a local check with the server's Project does", async () => {
