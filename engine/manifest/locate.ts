@@ -78,7 +78,7 @@ export const stepsOf = (pointer: string): readonly string[] =>
     ? pointer
         .slice(1)
         .split('/')
-        .map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'))
+        .map((step) => (step.includes('~') ? step.replaceAll('~1', '/').replaceAll('~0', '~') : step))
     : [];
 
 const offsetOf = (root: TreeNode, steps: readonly string[]): number =>

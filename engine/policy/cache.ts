@@ -53,7 +53,10 @@ export async function compileCached(
   openToolchain: () => RegoToolchain,
   cache: PolicyCache | undefined,
 ): Promise<CompiledPolicy> {
-  const file = cache === undefined ? undefined : cacheFile(request, cache);
+  const file =
+    cache === undefined
+      ? undefined
+      : cacheFile([digestSources(request.sources), request.namespaces, request.codes ?? null], cache);
   const found = file === undefined ? undefined : readCached(file, cache?.userId);
   if (found !== undefined) return found;
   const compiled = await compilePolicy(request, openToolchain());
@@ -64,8 +67,23 @@ export async function compileCached(
   return metered;
 }
 
-/** Returns the cache file for this request, or undefined if the folder cannot be trusted or created. */
-function cacheFile(request: CompileRequest, cache: PolicyCache): string | undefined {
+/**
+ * Runs a check, unless it has passed for the same facts before. A failure is never remembered.
+ * @param facts everything that the check depends on, as plain JSON values
+ */
+export function checkOnce(facts: unknown, cache: PolicyCache | undefined, check: () => void): void {
+  const file = cache === undefined ? undefined : cacheFile([FORMAT, facts], cache);
+  if (file !== undefined && existsSync(file)) return;
+  check();
+  try {
+    if (file !== undefined) writeFileSync(file, 'passed\n', { mode: 0o600 });
+  } catch {
+    // a full disk only costs the cache
+  }
+}
+
+/** Returns the cache file for these facts, or undefined if the folder cannot be trusted or created. */
+function cacheFile(facts: readonly unknown[], cache: PolicyCache): string | undefined {
   try {
     makeFolder(cache.directory);
     const { uid, mode } = statSync(cache.directory);
@@ -75,12 +93,7 @@ function cacheFile(request: CompileRequest, cache: PolicyCache): string | undefi
   } catch {
     return undefined; // a run without cache is slower, but gives the same result
   }
-  const key = JSON.stringify([
-    cache.toolVersion,
-    digestSources(request.sources),
-    request.namespaces,
-    request.codes ?? null,
-  ]);
+  const key = JSON.stringify([cache.toolVersion, ...facts]);
   return join(cache.directory, `${hash('sha256', key, 'hex')}.policy`);
 }
 

@@ -2,7 +2,7 @@
 // Turns Rego sources into a Policy. Modules are parsed and classified by package: native rules are below
 // `countersign.rules.`, Conftest rules elsewhere. One generated entrypoint returns the results of all rules, and
 // everything is compiled to one WebAssembly module.
-export { compileCached, type PolicyCache } from './cache.ts';
+export { checkOnce, compileCached, type PolicyCache } from './cache.ts';
 export {
   type CompiledPolicy,
   type CompileExtras,

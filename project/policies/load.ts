@@ -2,6 +2,7 @@
 
 import {
   type CompileRequest,
+  checkOnce,
   checkParameters,
   compileCached,
   loadPolicy,
@@ -47,7 +48,12 @@ export async function load(
   );
   const limits = request.project?.limits ?? {};
   const policy = loadPolicy(compiled, { name, revision, parameters, data, limits, builtins });
-  checkParameters(policy.rules, parameters, takesFlags);
+  // Compiling the schemas of parameters takes longer than a whole small check.
+  const schemas = policy.rules.flatMap((rule) =>
+    rule.parameters === undefined ? [] : [[rule.code, rule.parameters]],
+  );
+  const cache = schemas.length === 0 ? undefined : request.cache;
+  checkOnce([schemas, parameters], cache, () => checkParameters(policy.rules, parameters, takesFlags));
   return policy;
 }
 

@@ -282,7 +282,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'records drain': 'state project ledger',
   'records tiles': 'state project ledger',
   'records archive': 'to all state project ledger',
-  'records retain': 'dry-run state project ledger',
+  'records retain': 'dry-run today adopt-archive state project ledger',
   completion: '',
   init: 'ci accept-existing accept-new env',
   explain: 'policy env project key state ledger',

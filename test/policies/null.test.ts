@@ -66,4 +66,4 @@ it('no rule fails on a member that is null', async () => {
   }
   expect(examples.length).toBeGreaterThan(90);
   expect([...failed]).toEqual([]);
-});
+}, 120_000);

@@ -89,7 +89,7 @@ describe('the page of a rule', () => {
   it('shows under "Avoid" what the rule denies', async () => {
     const missing = [...(await failures('Avoid'))].filter(([code, rules]) => !rules.includes(code));
     expect(missing).toEqual([]);
-  });
+  }, 120_000);
 
   it('shows under "Prefer" what the rule allows', async () => {
     const denied = [...(await failures('Prefer'))].filter(

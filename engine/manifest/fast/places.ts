@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { isAscii } from 'node:buffer';
 import type { TreeNode } from '../syntax.ts';
 import { writeDocument } from './block.ts';
 import { isOrdinary } from './chunks.ts';
@@ -14,7 +15,7 @@ import { JsonWriter } from './writer.ts';
 export function readFastTree(bytes: Uint8Array): TreeNode | undefined {
   const content = behindSeparator(bytes);
   if (content === undefined || !isOrdinary(bytes)) return undefined;
-  const tree = new TreeBuilder(offsets(bytes));
+  const tree = new TreeBuilder(bytes, isAscii(bytes) ? (at) => at : offsets(bytes));
   const scan: Scan = {
     bytes,
     end: bytes.length,

@@ -7,8 +7,6 @@ import type { Range } from './writer.ts';
 /** The longest key that is accepted. YAML 1.1 §9.1 allows 1,024 characters. */
 const KEY_MAX_BYTES = 512;
 
-const decoder = new TextDecoder();
-
 /** Writes the key from `scan.at` to `to`, which may include quotes. Gives up for a key that may not be text. */
 export function writeKey(scan: Scan, base: number, to: number): void {
   const { bytes, out, at } = scan;
@@ -21,7 +19,7 @@ export function writeKey(scan: Scan, base: number, to: number): void {
   }
   if (!isQuoted && kindOf(bytes, at, to) !== 'string') leave();
   out.key(base, bytes, range);
-  scan.tree?.key(decoder.decode(bytes.subarray(range.from, range.to)), at);
+  scan.tree?.key(range, at);
 }
 
 /** Writes a plain scalar of one line. */

@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { compileCached, type PolicyCache } from '../../../engine/policy/cache.ts';
+import { checkOnce, compileCached, type PolicyCache } from '../../../engine/policy/cache.ts';
 import type { CompiledPolicy, CompileRequest } from '../../../engine/policy/compile.ts';
 import { meter } from '../../../engine/rego/index.ts';
 import type { RegoToolchain } from '../../../engine/toolchain/rego.ts';
@@ -327,4 +327,16 @@ describe('the size of the cache', () => {
     await get('one', limited);
     expect(compiled).toBe(1);
   });
+});
+
+it('a check runs again until it has passed for the same facts and tools', () => {
+  const ran: string[] = [];
+  const fail = (): void => {
+    throw new Error('invalid');
+  };
+  expect(() => checkOnce('a', cache, fail)).toThrow('invalid');
+  for (const facts of ['a', 'a', 'b']) checkOnce(facts, cache, () => void ran.push(facts));
+  expect(ran).toEqual(['a', 'b']);
+  expect(() => checkOnce('a', { ...cache, toolVersion: 'other' }, fail)).toThrow('invalid');
+  expect(() => checkOnce('a', undefined, fail)).toThrow('invalid');
 });
