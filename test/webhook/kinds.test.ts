@@ -38,14 +38,14 @@ const RESOURCES: Readonly<Record<string, string>> = {
 /** Words in the same form that are no kinds: values of fields, operators of selectors. */
 const OTHER_WORDS = new Set([
   ...['Default', 'In', 'NotIn', 'Exists', 'DoesNotExist', 'Internal', 'LoadBalancer', 'NodePort'],
-  ...['RuntimeDefault', 'Localhost', 'ScheduleAnyway'],
+  ...['RuntimeDefault', 'Localhost', 'ScheduleAnyway', 'True', 'Internet', 'Allow'],
 ]);
 /**
  * Kinds that only a pipeline check judges. The webhook is not registered for custom kinds, and a Secret in a cluster always has its values.
  */
 const IN_PIPELINES = new Set([
   ...['ListenerSet', 'Route'],
-  ...['AppProject', 'Application', 'Rollout'],
+  ...['AppProject', 'Application', 'ApplicationSet', 'Rollout'],
   ...[
     'Bucket',
     'GitRepository',

@@ -55,12 +55,18 @@ function statement(scope: Scope): Statement {
     [6, () => ({ text: `${reference(scope, 'collection')}[${one}]`, names: [one] })],
     [3, () => ({ text: `walk(${term(inner, 'collection')}, [${one}, ${two}])`, names: [one, two] })],
     [14, () => ({ text: comparison(inner), names: [] })],
-    [8, () => ({ text: term(inner), names: [] })],
-    [8, () => ({ text: `not ${random.chance(0.5) ? comparison(inner) : term(inner)}`, names: [] })],
+    [8, () => ({ text: condition(inner), names: [] })],
+    [8, () => ({ text: `not ${random.chance(0.5) ? comparison(inner) : condition(inner)}`, names: [] })],
     [8 * nested, () => ({ text: every(inner, one, two), names: [] })],
     [10 * nested, () => ({ text: `${one} := ${term(inner)} ${withs(scope)}`, names: [one] })],
-    [3 * nested, () => ({ text: `not ${term(inner)} ${withs(scope)}`, names: [] })],
+    [3 * nested, () => ({ text: `not ${condition(inner)} ${withs(scope)}`, names: [] })],
   ])();
+}
+
+/** A term as a statement. OPA's plan leaves out a collection that stands alone (docs/builtins.md), so such a term gets a use. */
+function condition(scope: Scope): string {
+  const text = term(scope);
+  return /^[[{]/.test(text) ? `count(${text}) >= 0` : text;
 }
 
 function every(scope: Scope, one: string, two: string): string {
