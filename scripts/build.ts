@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { build, type Plugin, transformSync } from 'esbuild';
 import { buildPackages, builtIns } from './built_in.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
@@ -78,6 +78,9 @@ const tables: Plugin = {
     })),
 };
 
+/** Less text loads sooner and keeps the package small. Lines stay short, because Node prints the line of an error that nobody catches. */
+const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;
+
 const COMMON = {
   absWorkingDir: ROOT,
   outdir: DIST,
@@ -94,6 +97,7 @@ const COMMON = {
  * takes one byte per character in memory.
  */
 const MAIN = {
+  ...COMPACT,
   entryPoints: { main: 'cli/main.ts' },
   format: 'cjs',
   outExtension: { '.js': '.cjs' },
@@ -106,9 +110,6 @@ const MAIN = {
 const LIBRARY = {
   ...MAIN,
   entryPoints: { library: 'library/index.ts' },
-  minifyWhitespace: true,
-  // Node prints the line of an error that nobody catches.
-  lineLimit: 160,
   banner: { js: `${MAIN.banner.js}\nrequire('../cli/version.cjs').refuseOld('the library countersign');` },
 } as const;
 
@@ -132,7 +133,7 @@ if (!existsSync(STAMP) || statSync(STAMP).mtimeMs < newest()) {
   for (const { name, text } of packages) writeFileSync(join(DIST, 'packages', name), text);
   for (const { path, text } of [...main.outputFiles, ...library.outputFiles])
     writeFileSync(path, ascii(text));
-  for (const { path, text } of threads.outputFiles) writeFileSync(path, byRequire(text));
+  for (const { path, text } of threads.outputFiles) writeFileSync(path, transformSync(byRequire(text), COMPACT).code);
   execFileSync(process.execPath, [join(ROOT, 'scripts', 'bytecode.cjs')], { cwd: ROOT });
   writeFileSync(STAMP, '');
   chmodSync(join(ROOT, 'cli', 'launcher.cjs'), 0o755);

@@ -13,6 +13,7 @@ type Exports = Readonly<Record<string, readonly string[]>>;
 const FILES: Readonly<Record<string, Exports>> = {
   kubernetes: { '@kubernetes/client-node': ['KubeConfig', 'loadYaml'] },
   cipher: { '@noble/ciphers/salsa.js': ['xsalsa20poly1305'] },
+  markdown: { marked: ['Lexer'] },
   metrics: { 'prom-client': ['Counter', 'Gauge', 'Histogram', 'Registry'] },
   x509: {
     asn1js: ['BitString', 'Integer', 'OctetString', 'Utf8String'],

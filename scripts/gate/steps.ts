@@ -46,7 +46,7 @@ export const SUITES: readonly Suite[] = [
     name: "OPA's own cases",
     command: npm('test:opa'),
     about: ['engine/rego', 'engine/policy', 'engine/toolchain', 'test/opa', 'test/opa-cases'],
-    minutes: 3,
+    minutes: 5,
   },
   {
     name: 'charts and overlays',
@@ -65,7 +65,7 @@ export const SUITES: readonly Suite[] = [
       'test/cluster/cmd/pod-security',
       ...BUILDS,
     ],
-    minutes: 3,
+    minutes: 5,
   },
   {
     name: 'pre-commit',
@@ -77,7 +77,7 @@ export const SUITES: readonly Suite[] = [
     name: 'editors: Regal',
     command: npm('test:editor'),
     about: ['cli/policy/editor.ts', 'cli/policy/new', 'examples/tutorial', 'test/editor'],
-    minutes: 1,
+    minutes: 2,
   },
   {
     name: 'cosign',
