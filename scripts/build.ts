@@ -133,7 +133,8 @@ if (!existsSync(STAMP) || statSync(STAMP).mtimeMs < newest()) {
   for (const { name, text } of packages) writeFileSync(join(DIST, 'packages', name), text);
   for (const { path, text } of [...main.outputFiles, ...library.outputFiles])
     writeFileSync(path, ascii(text));
-  for (const { path, text } of threads.outputFiles) writeFileSync(path, transformSync(byRequire(text), COMPACT).code);
+  for (const { path, text } of threads.outputFiles)
+    writeFileSync(path, transformSync(byRequire(text), COMPACT).code);
   execFileSync(process.execPath, [join(ROOT, 'scripts', 'bytecode.cjs')], { cwd: ROOT });
   writeFileSync(STAMP, '');
   chmodSync(join(ROOT, 'cli', 'launcher.cjs'), 0o755);
