@@ -17,6 +17,15 @@ const KUBERNETES = [
 const PROGRAMS: readonly GoProgram[] = [
   { name: 'etcd', package: './cmd/etcd', directory: HERE },
   { name: 'kube-apiserver', package: './cmd/kube-apiserver', directory: HERE, ldflags: KUBERNETES },
+  {
+    name: 'kube-controller-manager',
+    package: './cmd/kube-controller-manager',
+    directory: HERE,
+    ldflags: KUBERNETES,
+  },
+  { name: 'kube-scheduler', package: './cmd/kube-scheduler', directory: HERE, ldflags: KUBERNETES },
+  { name: 'kwok', package: 'sigs.k8s.io/kwok/cmd/kwok', directory: HERE },
+  { name: 'helm', package: 'helm.sh/helm/v4/cmd/helm', directory: HERE },
   { name: 'kubectl', package: './cmd/kubectl', directory: HERE, ldflags: KUBERNETES },
   { name: 'cosign', package: 'github.com/sigstore/cosign/v3/cmd/cosign@v3.1.3' },
   { name: 'registry', package: 'github.com/google/go-containerregistry/cmd/registry@v0.20.6' },
@@ -26,6 +35,10 @@ const PROGRAMS: readonly GoProgram[] = [
 export interface ClusterPrograms {
   readonly etcd: string;
   readonly kubeApiserver: string;
+  readonly controllerManager: string;
+  readonly scheduler: string;
+  readonly kwok: string;
+  readonly helm: string;
   readonly kubectl: string;
   readonly cosign: string;
   readonly registry: string;
@@ -39,6 +52,10 @@ export async function buildCluster(): Promise<ClusterPrograms> {
   return {
     etcd: path('etcd'),
     kubeApiserver: path('kube-apiserver'),
+    controllerManager: path('kube-controller-manager'),
+    scheduler: path('kube-scheduler'),
+    kwok: path('kwok'),
+    helm: path('helm'),
     kubectl: path('kubectl'),
     cosign: path('cosign'),
     registry: path('registry'),
