@@ -130,8 +130,8 @@ export const WEBHOOK_HELP = {
     cure: 'Check the network, and the context of the kubeconfig with `kubectl cluster-info`.',
   },
   CLUSTER_REFUSED: {
-    cause: 'The API server did not allow the audit to list a resource.',
-    cure: 'Give the user the verb `list` on the resource in the message, or leave the resource out with `--without RESOURCE`.',
+    cause: 'The API server did not allow Countersign to read or write a resource.',
+    cure: 'Give the user or the service account the right that the message names. `audit` can leave a resource out with `--without RESOURCE`.',
   },
   CLUSTER_EXPIRED: {
     cause:

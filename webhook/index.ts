@@ -29,7 +29,15 @@ export { type AdmissionClaims, openClaims } from './claims/claims.ts';
 export { openPrepared } from './claims/prepared.ts';
 export { openProving } from './claims/proving.ts';
 export type { AskedOf, ClaimScope } from './claims/scope.ts';
-export { type Cluster, type Listed, openCluster, openInventory } from './cluster/index.ts';
+export {
+  type Cluster,
+  type ClusterApi,
+  type Connection,
+  type Listed,
+  openCluster,
+  openClusterApi,
+  openInventory,
+} from './cluster/index.ts';
 export { WebhookError, type WebhookErrorCode } from './error.ts';
 export { DEFAULT_LIMITS, type Limits } from './limits.ts';
 export type { Log, LogEvent } from './log.ts';

@@ -20,6 +20,12 @@ export interface LogEvent {
     | 'ledger'
     | 'index'
     | 'checkpoint'
+    | 'watch'
+    | 'registration'
+    | 'audit'
+    | 'readiness'
+    | 'events'
+    | 'traces'
     | 'stopping'
     | 'stopped';
   readonly [field: string]: string | number | boolean;

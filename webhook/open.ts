@@ -16,6 +16,7 @@ import { openChecks } from './checking/service.ts';
 import { openClaims } from './claims/claims.ts';
 import { openPrepared } from './claims/prepared.ts';
 import { openProving } from './claims/proving.ts';
+import type { Connection } from './cluster/index.ts';
 import { openReaders } from './connections/readers.ts';
 import { type JudgeSettings, judgeLoader } from './policies/judge.ts';
 import { keepFresh } from './policies/roots.ts';
@@ -43,6 +44,8 @@ export interface WebhookSettings extends Pick<ServerOptions, 'host' | 'port' | '
   /** How often policies are loaded again, in milliseconds. Undefined: they are loaded only once. */
   readonly refreshMs: number | undefined;
   readonly publishing: Publishing | undefined;
+  /** The cluster of the server. Absent if the server never calls the API server. */
+  readonly connection?: Connection | undefined;
   readonly system: Host & Teller;
   readonly reports: LoadingReports;
   /** Runs the first load of the policies, so that the caller can show its progress. */
@@ -69,6 +72,7 @@ export async function openWebhook(settings: WebhookSettings): Promise<OpenWebhoo
   const closing: Closing = [];
   const close = async (): Promise<void> => {
     for (const one of closing.splice(0)) await one();
+    settings.connection?.api.close();
   };
   try {
     return { ...(await open(settings, closing)), close };

@@ -23,6 +23,7 @@ import { hostOf, type Io, logOf } from '../io.ts';
 import { ledgerPlace } from '../ledger/place.ts';
 import { withProgress } from '../output/progress.ts';
 import { openKey } from '../sign/key.ts';
+import { CONNECTION_FLAGS, connectionOf, DEFAULT_NAMESPACE } from './cluster.ts';
 import {
   DEFAULT_LISTEN,
   DEFAULT_THREADS,
@@ -33,8 +34,6 @@ import {
   threadsOf,
 } from './options.ts';
 import { PUBLISH_FLAGS, publishingOf } from './publishing.ts';
-
-const DEFAULT_NAMESPACE = 'countersign';
 
 export const serve: Verb = {
   name: 'serve',
@@ -113,6 +112,7 @@ export const serve: Verb = {
       value: 'NAME',
       help: 'namespace that this server runs in, which the webhook leaves out (default countersign; with --url none)',
     },
+    ...CONNECTION_FLAGS,
     ...POSTGRES_FLAG,
     ...PUBLISH_FLAGS,
     ...VERSION_FLAGS,
@@ -207,6 +207,7 @@ async function startAndWait(args: Args, { ledger, publishing, found }: Place, io
     readers: readersOf(args, io),
     refreshMs: refreshOf(args),
     publishing,
+    connection: await connectionOf(args, io),
     system,
     reports: reportsOf(io),
     loading: (load) => withProgress(io, 'compiling policies', load),

@@ -15,6 +15,12 @@ export interface FindingObject {
   readonly name: string;
 }
 
+/** The reason and the last day (`YYYY-MM-DD`, UTC) of an exemption. */
+export interface ExemptionUsed {
+  readonly reason: string;
+  readonly until: string;
+}
+
 /** One result of a rule for one Document, like a result in a PolicyReport. */
 export interface Finding {
   readonly rule: string;
@@ -30,6 +36,10 @@ export interface Finding {
   readonly waiver?: string;
   /** Set if the object had this fault before the change, and the change did not touch it. Such a finding warns instead of failing. */
   readonly inherited?: true;
+  /** Set at admission and in an audit if the finding would deny, but `enforce`, `rules` or the rule's date make it milder. */
+  readonly wouldDeny?: true;
+  /** The exemption of the Project that turned this denial into a skip. */
+  readonly exemption?: ExemptionUsed;
   /** How `check --fix` would mend the object. Only in findings of a check, and never in a record. */
   readonly fix?: readonly FixOperation[];
   /** Why the fix that the rule offers cannot be used. */

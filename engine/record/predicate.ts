@@ -8,7 +8,7 @@ import { at, isRecord } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import { faultsBy, type SchemaFault } from '../context/schema.ts';
 import type { Operation, Phase, Verdict } from '../decide/decision.ts';
-import type { FindingResult, Severity } from '../decide/finding.ts';
+import type { ExemptionUsed, FindingResult, Severity } from '../decide/finding.ts';
 import { EngineError } from '../error.ts';
 import { validate } from './decision.validate.js';
 import { validate as validateLarge } from './large.validate.js';
@@ -56,6 +56,8 @@ export interface RecordedFinding {
   readonly controls: readonly string[];
   readonly waiver?: string;
   readonly inherited?: true;
+  readonly wouldDeny?: true;
+  readonly exemption?: ExemptionUsed;
 }
 
 /** A verified statement about an image. `digest` is the digest of its signed bytes. */

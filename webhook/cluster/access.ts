@@ -38,8 +38,11 @@ const CLOCK: Clock = { wait: (ms) => sleep(ms), elapsed: () => performance.now()
 
 /** Reads the address and the user from the kubeconfig. Sends no request yet. Rejects with {WebhookError} CLUSTER_CONFIG */
 export async function openCluster(options: ClusterOptions): Promise<Cluster> {
-  const access = await openAccess(options);
-  const clock = options.clock ?? CLOCK;
+  return clusterOf(await openAccess(options), options);
+}
+
+/** Reads with the given credentials, and retries as client-go does. */
+export function clusterOf(access: Access, { clock = CLOCK }: Pick<ClusterOptions, 'clock'>): Cluster {
   const ask = (path: string): Promise<Answer> =>
     patiently(
       async (leftMs) => send(new URL(`${access.server}${path}`), await access.options(), leftMs),
@@ -59,7 +62,7 @@ export async function openCluster(options: ClusterOptions): Promise<Cluster> {
 }
 
 /** The address and credentials for an API server. */
-interface Access {
+export interface Access {
   /** The address without a trailing slash. */
   readonly server: string;
   /** Rejects with {WebhookError} CLUSTER_CONFIG */
@@ -68,7 +71,8 @@ interface Access {
   renew(): boolean;
 }
 
-async function openAccess(options: ClusterOptions): Promise<Access> {
+/** Reads the address and the credentials. Rejects with {WebhookError} CLUSTER_CONFIG */
+export async function openAccess(options: ClusterOptions): Promise<Access> {
   const { cluster, user, extension } = await readContext(options);
   const server = cluster.server.replace(/\/+$/, '');
   if (!URL.canParse(server)) throw unusable(`${JSON.stringify(server)} is not a valid address`);
@@ -127,7 +131,11 @@ function withCredential(user: KubeUser, credential: Credential | undefined): Kub
   };
 }
 
-function refusalOf(path: string, status: number, body: Buffer): WebhookError {
+const AUDIT_HINT =
+  'an audit requires the right to list these resources; --without RESOURCE leaves one out and notes it in the result';
+
+/** The error for an answer that is not a success. @param hint what to do if the API server refused the user */
+export function refusalOf(path: string, status: number, body: Buffer, hint = AUDIT_HINT): WebhookError {
   const about = JSON.stringify(path.split('?')[0]);
   const said = /"message":\s*("(?:[^"\\]|\\.){1,500}")/.exec(body.toString('utf8', 0, 4096))?.[1];
   const why = `HTTP ${status}${said === undefined ? '' : `: ${said}`}`;
@@ -138,9 +146,7 @@ function refusalOf(path: string, status: number, body: Buffer): WebhookError {
       { hint: 'try again when the API server is less busy' },
     );
   if (status === 401 || status === 403)
-    return new WebhookError('CLUSTER_REFUSED', `the API server refused ${about}: ${why}`, {
-      hint: 'an audit requires the right to list these resources; --without RESOURCE leaves one out and notes it in the result',
-    });
+    return new WebhookError('CLUSTER_REFUSED', `the API server refused ${about}: ${why}`, { hint });
   return new WebhookError(
     'CLUSTER_UNAVAILABLE',
     `the API server did not answer the request for ${about}: ${why}`,

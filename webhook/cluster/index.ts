@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the objects of a running cluster for `countersign audit`. access.ts connects to an API server as kubectl does. inventory.ts lists
-// the objects of all resources that the webhook judges.
+// Access to a running cluster.
+// - access.ts connects to an API server as kubectl does, and reads patiently for `countersign audit`.
+// - api.ts reads and writes for a running server, and watch.ts follows the objects of a resource.
+// - inventory.ts lists the objects of all resources that the webhook judges.
 export { type Cluster, type ClusterOptions, openCluster } from './access.ts';
+export { type ApiAnswer, type ApiRequest, type ClusterApi, openClusterApi } from './api.ts';
+export type { Connection } from './connection.ts';
 export { type Listed, openInventory } from './inventory.ts';
+export { openWatch, type Watch, type WatchOptions } from './watch.ts';

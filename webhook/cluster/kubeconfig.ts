@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads kubeconfigs and authenticates as kubectl does. Only this file uses the Kubernetes client library. Loaded only for an audit.
+// Reads kubeconfigs and authenticates as kubectl does. Only this file uses the Kubernetes client library. Loaded only when a cluster is used.
 
 import { existsSync, readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
@@ -13,6 +13,8 @@ import { placed } from './plugin.ts';
 export interface ContextOptions {
   readonly kubeconfig?: string;
   readonly context?: string;
+  /** Uses the service account of the pod instead of a kubeconfig. */
+  readonly inCluster?: boolean;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
@@ -40,7 +42,8 @@ export const unusable = (why: string, cause?: unknown): WebhookError =>
 type Client = typeof import('@kubernetes/client-node');
 
 /** Reads a context. Rejects with {WebhookError} CLUSTER_CONFIG */
-export async function readContext({ kubeconfig, context, env }: ContextOptions): Promise<Context> {
+export async function readContext({ kubeconfig, context, inCluster, env }: ContextOptions): Promise<Context> {
+  if (inCluster === true) return ofPod(env);
   const client = await import('@kubernetes/client-node');
   const files = kubeconfig === undefined ? defaultFiles(env) : [kubeconfig];
   let config: KubeConfig;
@@ -58,6 +61,24 @@ export async function readContext({ kubeconfig, context, env }: ContextOptions):
   if (cluster === null) throw unusable('its current context names no cluster');
   const extension = files.map((file) => extensionIn(client, file, cluster.name)).find(Boolean);
   return { cluster, user: config.getCurrentUser() ?? { name: 'nobody' }, extension };
+}
+
+const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** The service account of the pod. The client library reads the token again each minute, because the kubelet replaces it. */
+function ofPod(env: ContextOptions['env']): Context {
+  const [host, port = '443'] = [env['KUBERNETES_SERVICE_HOST'], env['KUBERNETES_SERVICE_PORT']];
+  const tokenFile = join(ACCOUNT, 'token');
+  if (!host || !existsSync(tokenFile))
+    throw new WebhookError('CLUSTER_CONFIG', '--in-cluster requires a pod with a service account token', {
+      hint: 'set automountServiceAccountToken: true in the pod; outside a cluster, use --kubeconfig FILE',
+    });
+  const server = `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  return {
+    cluster: { name: 'in-cluster', server, caFile: join(ACCOUNT, 'ca.crt'), skipTLSVerify: false },
+    user: { name: 'in-cluster', authProvider: { name: 'tokenFile', config: { tokenFile } } },
+    extension: undefined,
+  };
 }
 
 /** The existing files of KUBECONFIG, or else the file in the home folder. */

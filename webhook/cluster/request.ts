@@ -9,14 +9,19 @@ import type { Answer } from './retry.ts';
 const SILENCE_MS = 30_000;
 
 /**
- * Sends one GET and reads the answer. Does not follow redirects.
+ * Sends one request and reads the answer. The default method is GET. Does not follow redirects.
  * Rejects with {WebhookError} CLUSTER_UNAVAILABLE (`cause` is the error of the connection) | CLUSTER_TOO_LARGE
  */
-export async function send(url: URL, options: RequestOptions, withinMs: number): Promise<Answer> {
+export async function send(
+  url: URL,
+  options: RequestOptions,
+  withinMs: number,
+  sent?: string,
+): Promise<Answer> {
   const late = AbortSignal.timeout(Math.max(1, Math.ceil(withinMs)));
   const headers = { accept: 'application/json', ...options.headers };
   try {
-    const response = await responseTo(url, { ...options, method: 'GET', headers, signal: late });
+    const response = await responseTo(url, { ...options, headers, signal: late }, { sent });
     const body = await bodyOf(response, url);
     const retryAfter = response.headers['retry-after'];
     return { status: response.statusCode ?? 0, body, ...(retryAfter === undefined ? {} : { retryAfter }) };
@@ -41,17 +46,32 @@ function reasonOf(cause: unknown): string {
   return String(Reflect.get(Object(cause), 'code') ?? 'no connection');
 }
 
-function responseTo(url: URL, options: RequestOptions): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    const sent = url.protocol === 'http:' ? requestHttp(url, options) : request(url, options);
-    sent.setTimeout(SILENCE_MS, () => sent.destroy(unanswered(url, `no data within ${SILENCE_MS / 1000} s`)));
-    sent.on('error', reject);
-    sent.on('response', resolve);
-    sent.end();
+/**
+ * Sends a GET and resolves when the answer begins. The caller reads the body, which may be endless.
+ * Rejects with {WebhookError} CLUSTER_UNAVAILABLE
+ */
+export function stream(url: URL, options: RequestOptions, silenceMs: number): Promise<IncomingMessage> {
+  return responseTo(url, options, { silenceMs }).catch((cause: unknown) => {
+    throw cause instanceof WebhookError ? cause : unanswered(url, reasonOf(cause), cause);
   });
 }
 
-async function bodyOf(response: IncomingMessage, { pathname }: URL): Promise<Buffer> {
+function responseTo(
+  url: URL,
+  options: RequestOptions,
+  { sent: body, silenceMs = SILENCE_MS }: { readonly sent?: string | undefined; readonly silenceMs?: number },
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const sent = url.protocol === 'http:' ? requestHttp(url, options) : request(url, options);
+    sent.setTimeout(silenceMs, () => sent.destroy(unanswered(url, `no data within ${silenceMs / 1000} s`)));
+    sent.on('error', reject);
+    sent.on('response', resolve);
+    sent.end(body);
+  });
+}
+
+/** Reads the whole body of an answer. Rejects with {WebhookError} CLUSTER_TOO_LARGE */
+export async function bodyOf(response: IncomingMessage, { pathname }: URL): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of response) {
