@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { request } from 'node:https';
 
-/** How to reach the API server as an administrator. */
+/** How to reach the API server as one user. */
 export interface Access {
   readonly url: string;
   readonly token: string;
@@ -21,9 +21,10 @@ export interface ApiAnswer {
   readonly warnings: readonly string[];
 }
 
-/** One HTTP request to the API server. */
+/** One HTTP request to the API server. The body of a PATCH is a JSON merge patch. */
 export function call(access: Access, method: string, path: string, body?: object): Promise<ApiAnswer> {
   const text = body === undefined ? undefined : JSON.stringify(body);
+  const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
   return new Promise((resolve, reject) => {
     const sent = request(
       new URL(path, access.url),
@@ -35,7 +36,7 @@ export function call(access: Access, method: string, path: string, body?: object
         headers: {
           authorization: `Bearer ${access.token}`,
           accept: 'application/json',
-          ...(text === undefined ? {} : { 'content-type': 'application/json' }),
+          ...(text === undefined ? {} : { 'content-type': type }),
         },
       },
       (response) => {
@@ -52,6 +53,24 @@ export function call(access: Access, method: string, path: string, body?: object
     sent.on('error', reject);
     sent.end(text);
   });
+}
+
+/** Like `call`, but returns the body, and throws unless the request succeeded. */
+export async function must(access: Access, method: string, path: string, body?: object): Promise<unknown> {
+  const answer = await call(access, method, path, body);
+  if (answer.status >= 300) throw new Error(`${method} ${path}: ${answer.status} ${answer.message}`);
+  return answer.body;
+}
+
+/** The objects of a list. */
+export async function list(access: Access, path: string): Promise<readonly unknown[]> {
+  return elements(await must(access, 'GET', path), 'items');
+}
+
+/** The array at a path in parsed JSON; empty where there is none. */
+export function elements(value: unknown, ...path: readonly (string | number)[]): readonly unknown[] {
+  const found = field(value, ...path);
+  return Array.isArray(found) ? found : [];
 }
 
 function answerOf(status: number, text: string, warning: string | string[] | undefined): ApiAnswer {
@@ -82,7 +101,7 @@ export interface KubectlAnswer {
   readonly stderr: string;
 }
 
-/** Runs kubectl as the administrator, `input` on its standard input. */
+/** Runs kubectl as the user of `access`, `input` on its standard input. */
 export function kubectl(access: Access, args: readonly string[], input?: string): Promise<KubectlAnswer> {
   return run(access.kubectl, ['--kubeconfig', access.kubeconfig, ...args], input);
 }

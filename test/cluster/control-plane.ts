@@ -15,6 +15,16 @@ export interface ControlPlane {
   readonly apiServer: Running;
 }
 
+/** What differs from a bare API server. */
+export interface ControlPlaneOptions {
+  /** Further lines of the token file: `token,user,uid,"group,group"`. */
+  readonly tokens?: readonly string[];
+  /** Whether a controller manager follows. Only then do pods need their service account. */
+  readonly hasControllers?: boolean;
+  /** Further flags of kube-apiserver. */
+  readonly flags?: readonly string[];
+}
+
 // One event for each finished request that changes something or opens a connection into a Pod.
 const AUDIT_POLICY = `apiVersion: audit.k8s.io/v1
 kind: Policy
@@ -29,16 +39,24 @@ rules:
  * Starts etcd and kube-apiserver on free ports, everything they write below `directory`. The API server makes its own
  * serving certificate; the administrator comes with a random token.
  */
-export async function startControlPlane(programs: ClusterPrograms, directory: string): Promise<ControlPlane> {
+export async function startControlPlane(
+  programs: ClusterPrograms,
+  directory: string,
+  options: ControlPlaneOptions = {},
+): Promise<ControlPlane> {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const [client, peer, secure] = await Promise.all([freePort(), freePort(), freePort()]);
   const etcd = startEtcd(programs.etcd, directory, { client, peer });
   const token = randomBytes(24).toString('hex');
-  writeCredentials(directory, token);
+  writeCredentials(directory, [`${token},admin,admin,system:masters`, ...(options.tokens ?? [])]);
   const apiServer = start({
     name: 'kube-apiserver',
     program: programs.kubeApiserver,
-    args: apiServerArguments(directory, { client, secure }),
+    args: [
+      ...apiServerArguments(directory, { client, secure }),
+      ...(options.hasControllers === true ? [] : ['--disable-admission-plugins=ServiceAccount']),
+      ...(options.flags ?? []),
+    ],
     log: join(directory, 'kube-apiserver.log'),
   });
   const access = await accessOf(programs.kubectl, directory, { secure, token, apiServer });
@@ -47,7 +65,7 @@ export async function startControlPlane(programs: ClusterPrograms, directory: st
       (answer) => (answer.status === 200 ? true : undefined),
       () => undefined,
     );
-  await waitFor('kube-apiserver is ready', ready, { patienceMs: 90_000, running: apiServer });
+  await waitFor('kube-apiserver is ready', ready, { patienceMs: 180_000, running: apiServer });
   return { access, auditLog: join(directory, 'audit.log'), etcd, apiServer };
 }
 
@@ -66,7 +84,7 @@ function startEtcd(program: string, directory: string, ports: { client: number; 
   return start({ name: 'etcd', program, args, log: join(directory, 'etcd.log') });
 }
 
-function writeCredentials(directory: string, token: string): void {
+function writeCredentials(directory: string, tokens: readonly string[]): void {
   const keys = generateKeyPairSync('ec', {
     namedCurve: 'P-256',
     privateKeyEncoding: { type: 'sec1', format: 'pem' },
@@ -75,7 +93,7 @@ function writeCredentials(directory: string, token: string): void {
   const files = {
     'service-account.key': keys.privateKey,
     'service-account.pub': keys.publicKey,
-    'tokens.csv': `${token},admin,admin,system:masters\n`,
+    'tokens.csv': `${tokens.join('\n')}\n`,
     'audit-policy.yaml': AUDIT_POLICY,
   };
   for (const [name, text] of Object.entries(files)) {
@@ -99,9 +117,8 @@ function apiServerArguments(directory: string, ports: { client: number; secure: 
     `--service-account-signing-key-file=${file('service-account.key')}`,
     '--service-account-issuer=https://kubernetes.default.svc',
     '--service-cluster-ip-range=10.0.0.0/24',
+    // The API server keeps the service `kubernetes`, but no endpoints for it: a loopback address is not a valid endpoint.
     '--endpoint-reconciler-type=none',
-    // Nobody makes the default service accounts that it asks for: there is no controller manager.
-    '--disable-admission-plugins=ServiceAccount',
     `--audit-policy-file=${file('audit-policy.yaml')}`,
     `--audit-log-path=${file('audit.log')}`,
     '--audit-log-mode=blocking',
@@ -118,18 +135,29 @@ async function accessOf(
     patienceMs: 60_000,
     running: o.apiServer,
   });
-  const url = `https://127.0.0.1:${o.secure}`;
-  const kubeconfig = join(directory, 'kubeconfig.json');
+  const server = { url: `https://127.0.0.1:${o.secure}`, ca, kubectl: program };
+  return writeAccess(server, { token: o.token, kubeconfig: join(directory, 'kubeconfig.json') });
+}
+
+/** Writes a kubeconfig for a token. Its namespace is `shop`. */
+export function writeAccess(
+  server: Pick<Access, 'url' | 'ca' | 'kubectl'>,
+  user: Pick<Access, 'token' | 'kubeconfig'>,
+): Access {
+  const cluster = {
+    server: server.url,
+    'certificate-authority-data': Buffer.from(server.ca).toString('base64'),
+  };
   const config = {
     apiVersion: 'v1',
     kind: 'Config',
-    clusters: [{ name: 'test', cluster: { server: url, 'certificate-authority': certificate } }],
-    users: [{ name: 'admin', user: { token: o.token } }],
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'admin', namespace: 'shop' } }],
+    clusters: [{ name: 'test', cluster }],
+    users: [{ name: 'test', user: { token: user.token } }],
+    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test', namespace: 'shop' } }],
     'current-context': 'test',
   };
-  writeFileSync(kubeconfig, JSON.stringify(config), { mode: 0o600 });
-  return { url, token: o.token, ca, kubectl: program, kubeconfig };
+  writeFileSync(user.kubeconfig, JSON.stringify(config), { mode: 0o600 });
+  return { ...server, ...user };
 }
 
 function readIfThere(file: string): string | undefined {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,6 +15,10 @@ export interface Running {
   readonly ended: () => number | string | undefined;
   /** Sends `signal` to the whole group and waits for the end; after `patienceMs` it is killed. */
   readonly stop: (signal: NodeJS.Signals, patienceMs?: number) => Promise<number | string>;
+  /** Sends `signal` to the whole group and returns at once, for example SIGSTOP and SIGCONT. */
+  readonly signal: (signal: NodeJS.Signals) => void;
+  /** Starts the same program again after it has ended. The new run replaces the log. */
+  readonly again: () => Running;
 }
 
 const groups = new Set<ChildProcess>();
@@ -25,10 +30,13 @@ export function start(o: {
   readonly args: readonly string[];
   readonly log: string;
   readonly cwd?: string;
+  /** Added to the environment of this process. */
+  readonly env?: Readonly<Record<string, string>>;
 }): Running {
   const log = openSync(o.log, 'w');
   const child = spawn(o.program, o.args, {
     ...(o.cwd === undefined ? {} : { cwd: o.cwd }),
+    env: { ...process.env, ...o.env },
     detached: true,
     stdio: ['ignore', log, log],
   });
@@ -45,6 +53,8 @@ export function start(o: {
     output: () => readFileSync(o.log, 'utf8'),
     ended: () => ended,
     stop: (signal, patienceMs = 15_000) => stop(child, exited, { signal, patienceMs }),
+    signal: (signal) => signalGroup(child, signal),
+    again: () => start(o),
   };
 }
 
@@ -96,19 +106,27 @@ export function stopAllAtExit(): void {
   }
 }
 
-/** A TCP port of the loopback interface that nothing listens on right now. */
-export function freePort(): Promise<number> {
-  return new Promise((resolve, reject) => {
+const givenPorts = new Set<number>();
+
+/**
+ * A TCP port of the loopback interface that nothing listens on right now. The port is below the range from which the system takes ports
+ * for outgoing connections, so that it stays free while its program starts or restarts.
+ */
+export async function freePort(): Promise<number> {
+  for (let tries = 0; tries < 100; tries++) {
+    const port = randomInt(12_000, 32_000);
+    if (givenPorts.has(port)) continue;
+    givenPorts.add(port);
+    if (await canListen(port)) return port;
+  }
+  throw new Error('no free port was found');
+}
+
+function canListen(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
     const server = createServer();
-    server.on('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      server.close(() =>
-        typeof address === 'object' && address !== null
-          ? resolve(address.port)
-          : reject(new Error('no port to be had')),
-      );
-    });
+    server.on('error', () => resolve(false));
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
   });
 }
 

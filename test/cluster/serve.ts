@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { type KubectlAnswer, run } from './api.ts';
 import { freePort, type Running, start, waitFor } from './process.ts';
 
-const LAUNCHER = join(import.meta.dirname, '..', '..', 'cli', 'launcher.cjs');
+/** The program `countersign`, to be run with `process.execPath`. */
+export const LAUNCHER = join(import.meta.dirname, '..', '..', 'cli', 'launcher.cjs');
 
 /** One run of `countersign serve`. */
 export interface Serve {
@@ -18,6 +19,8 @@ export interface ServeSettings {
   readonly port: number;
   /** Folder of the logs, one for each run. */
   readonly directory: string;
+  /** Further environment variables, such as POD_NAME. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Settings for one suite: an empty state folder and a free port. */
@@ -39,9 +42,10 @@ export async function startServe(
     log: join(settings.directory, `serve-${label}.log`),
     // A folder without a Project.
     cwd: settings.directory,
+    env: settings.env ?? {},
   });
   const listening = (): string | undefined => /^listening on (https:\S+)$/m.exec(running.output())?.[1];
-  const url = await waitFor('the webhook listens', listening, { patienceMs: 60_000, running });
+  const url = await waitFor('the webhook listens', listening, { patienceMs: 120_000, running });
   return { running, url };
 }
 

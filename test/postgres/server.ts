@@ -18,6 +18,8 @@ export const HAS_POSTGRES = ['postgres', 'initdb'].every(
 export interface Server {
   /** Makes a database of its own and returns its address. */
   database(): Promise<string>;
+  /** The process id of the running server. */
+  pid(): number | undefined;
   /** Ends it at once, as a crash does. */
   crash(): Promise<void>;
   /** Starts it again. */
@@ -98,7 +100,7 @@ export async function startServer(): Promise<Server> {
   }
 
   async function end(signal: NodeJS.Signals): Promise<void> {
-    if (child === undefined || child.exitCode !== null) return;
+    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, 'exit');
     child.kill(signal);
     await ended;
@@ -107,6 +109,7 @@ export async function startServer(): Promise<Server> {
   await start();
   return {
     start,
+    pid: () => child?.pid,
     // SIGQUIT: every backend ends at once, nothing is written any more; the next start recovers from the log.
     crash: () => end('SIGQUIT'),
     stop: async () => {
