@@ -2,6 +2,7 @@
 
 import { Counter, type CounterConfiguration, Gauge, Histogram, Registry } from 'prom-client';
 import type { Growth } from '../attest/ledger/growth.ts';
+import { GAUGES, type Gauges, openGauges } from './gauges.ts';
 
 /** The classes of objects in metrics. The kind itself is not a label, because callers could then create any number of time series. */
 export type KindClass = 'workload' | 'rbac' | 'network' | 'configuration' | 'connect' | 'other';
@@ -35,8 +36,14 @@ export interface Metrics {
 
 const DURATION_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** @param growth the size of the ledger as it was measured last */
-export function openMetrics(growth: () => Growth | undefined = () => undefined): Metrics {
+/**
+ * @param growth the size of the ledger as it was measured last
+ * @param gauges what other parts of the server publish
+ */
+export function openMetrics(
+  growth: () => Growth | undefined = () => undefined,
+  gauges = openGauges(),
+): Metrics {
   const registry = new Registry();
   const registers = [registry];
   const { decisions, checks, appends, heartbeats, errors, refreshes } = openCounters(registers);
@@ -57,6 +64,7 @@ export function openMetrics(growth: () => Growth | undefined = () => undefined):
     },
   });
   openSizes(registers, growth);
+  openPublished(registers, gauges);
   const ready = new Gauge({
     name: 'countersign_ready',
     help: '1 when policies, keys and ledger are loaded and the server is not draining.',
@@ -79,6 +87,22 @@ export function openMetrics(growth: () => Growth | undefined = () => undefined):
     text: () => registry.metrics(),
     contentType: registry.contentType,
   };
+}
+
+function openPublished(registers: Registry[], gauges: Gauges): void {
+  for (const [name, [help, ...labelNames]] of Object.entries(GAUGES))
+    new Gauge<string>({
+      name: `countersign_${name}`,
+      help,
+      labelNames,
+      registers,
+      collect() {
+        this.reset();
+        this.remove();
+        for (const series of gauges.read(name))
+          this.labels(...series.slice(0, -1).map(String)).set(Number(series.at(-1)));
+      },
+    });
 }
 
 /** Gauges of the ledger. A value that is not known is left out, because 0 would mean something else. */

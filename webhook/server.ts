@@ -8,6 +8,7 @@ import { type CheckService, openCheckEndpoint } from './checking/index.ts';
 import { httpsServer, listen, replaceCertificate, type TlsIdentity } from './connections/https.ts';
 import type { Readers } from './connections/readers.ts';
 import { watch } from './connections/traffic.ts';
+import type { Gauges } from './gauges.ts';
 import { checkBounds, DEFAULT_LIMITS, type Limits } from './limits.ts';
 import { failureEvent, type Log, policiesEvent } from './log.ts';
 import { type Metrics, openMetrics } from './metrics.ts';
@@ -45,6 +46,8 @@ export interface ServerOptions extends Admission {
   readonly release?: () => Promise<void>;
   /** The size of the ledger, for metrics. */
   readonly growth?: () => Growth | undefined;
+  /** The gauges that other parts of the server publish. */
+  readonly gauges?: Gauges;
   readonly metricsToken?: string;
   readonly limits?: Partial<Limits>;
   /** The memory limit of the process in bytes; 0 or absent if there is none. */
@@ -75,7 +78,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   const o = { ...options, log: harmless(options.log) };
   const check = { ...DEFAULT_LIMITS.check, ...checkBounds(o.memory ?? 0) };
   const limits: Limits = { ...DEFAULT_LIMITS, check, ...o.limits };
-  const metrics = openMetrics(o.growth);
+  const metrics = openMetrics(o.growth, o.gauges);
   const state: { draining: boolean; refresh: Promise<void> | undefined } = {
     draining: false,
     refresh: undefined,
