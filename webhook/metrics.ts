@@ -98,7 +98,7 @@ function openPublished(registers: Registry[], gauges: Gauges): void {
       registers,
       collect() {
         this.reset();
-        this.remove();
+        this.remove({});
         for (const series of gauges.read(name))
           this.labels(...series.slice(0, -1).map(String)).set(Number(series.at(-1)));
       },
