@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads rendered manifests for the tests, and lays out the volumes of their pod as a kubelet does.
+import { chmodSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+
+/** One rule of a Role or ClusterRole. */
+export interface RoleRule {
+  readonly apiGroups: readonly string[];
+  readonly resources: readonly string[];
+  readonly resourceNames?: readonly string[];
+  readonly verbs: readonly string[];
+}
+
+interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: {
+    readonly secretKeyRef?: { readonly name: string; readonly key: string };
+    readonly fieldRef?: { readonly fieldPath: string };
+  };
+}
+
+interface Mount {
+  readonly name: string;
+  readonly mountPath: string;
+  readonly readOnly?: boolean;
+}
+
+interface PodSpec {
+  readonly securityContext: { readonly runAsUser?: number; readonly runAsGroup?: number };
+  readonly containers: readonly {
+    args: readonly string[];
+    env: readonly Variable[];
+    volumeMounts: readonly Mount[];
+  }[];
+  readonly volumes: readonly {
+    readonly name: string;
+    readonly configMap?: { readonly name: string; readonly items?: readonly { key: string; path: string }[] };
+  }[];
+}
+
+/** An object of the chart, with the members that tests read. */
+export interface ChartObject {
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace?: string };
+  readonly data?: Readonly<Record<string, string>>;
+  readonly rules?: readonly RoleRule[];
+  readonly spec?: { readonly template?: { readonly spec: PodSpec }; readonly [member: string]: unknown };
+}
+
+export const objectsOf = (text: string): ChartObject[] =>
+  parseAllDocuments(text).flatMap((document) => document.toJS() ?? []);
+
+/** The first object of a kind. Throws if there is none. */
+export function objectOf(objects: readonly ChartObject[], kind: string): ChartObject {
+  const found = objects.find((object) => object.kind === kind);
+  if (found === undefined) throw new Error(`there is no ${kind}`);
+  return found;
+}
+
+/** The parts of the server's pod that a kubelet needs to run it. */
+export interface ServerPod extends Pick<PodSpec, 'volumes'> {
+  readonly user: number;
+  readonly group: number;
+  readonly args: readonly string[];
+  readonly env: readonly Variable[];
+  readonly mounts: readonly Mount[];
+}
+
+export function podOf(objects: readonly ChartObject[]): ServerPod {
+  const spec = objectOf(objects, 'StatefulSet').spec?.template?.spec;
+  const container = spec?.containers[0];
+  if (spec === undefined || container === undefined) throw new Error('the StatefulSet has no container');
+  const { runAsUser: user = 0, runAsGroup: group = 0 } = spec.securityContext;
+  const { args, env, volumeMounts: mounts } = container;
+  return { user, group, args, env, mounts, volumes: spec.volumes };
+}
+
+/** Creates or updates the folder of a volume. It has the files of its ConfigMap, or is empty and writable for its group. */
+export function writeVolume(objects: readonly ChartObject[], volume: string, folder: string): void {
+  mkdirSync(folder, { recursive: true });
+  const source = podOf(objects).volumes.find(({ name }) => name === volume)?.configMap;
+  if (source === undefined) return chmodSync(folder, 0o2775);
+  const { data = {} } =
+    objects.find((one) => one.kind === 'ConfigMap' && one.metadata.name === source.name) ?? {};
+  const items = source.items ?? Object.keys(data).map((key) => ({ key, path: key }));
+  writeLinked(folder, Object.fromEntries(items.map(({ key, path }) => [path, data[key] ?? ''])));
+}
+
+/** Writes files as a kubelet does: into a hidden folder, which the link `..data` names. Each visible name is a link through `..data`. */
+export function writeLinked(folder: string, files: Readonly<Record<string, string>>): void {
+  const present = readdirSync(folder);
+  const hidden = join(folder, `..version_${present.length}`);
+  mkdirSync(hidden);
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(hidden, path)), { recursive: true });
+    writeFileSync(join(hidden, path), text);
+  }
+  symlinkSync(basename(hidden), join(folder, '..data_tmp'));
+  renameSync(join(folder, '..data_tmp'), join(folder, '..data'));
+  for (const name of readdirSync(hidden).filter((one) => !present.includes(one)))
+    symlinkSync(join('..data', name), join(folder, name));
+}
