@@ -77,11 +77,12 @@ export function podOf(objects: readonly ChartObject[]): ServerPod {
   return { user, group, args, env, mounts, volumes: spec.volumes };
 }
 
-/** Creates or updates the folder of a volume. It has the files of its ConfigMap, or is empty and writable for its group. */
+/** Creates or updates the folder of a volume. It has the files of its ConfigMap, or is empty. */
 export function writeVolume(objects: readonly ChartObject[], volume: string, folder: string): void {
   mkdirSync(folder, { recursive: true });
   const source = podOf(objects).volumes.find(({ name }) => name === volume)?.configMap;
-  if (source === undefined) return chmodSync(folder, 0o2775);
+  chmodSync(folder, 0o2775);
+  if (source === undefined) return;
   const { data = {} } =
     objects.find((one) => one.kind === 'ConfigMap' && one.metadata.name === source.name) ?? {};
   const items = source.items ?? Object.keys(data).map((key) => ({ key, path: key }));
