@@ -65,6 +65,7 @@ const THREADS = {
   judging_worker: 'webhook/admission/judging_worker.ts',
   reader_worker: 'webhook/connections/reader_worker.ts',
   checking_worker: 'webhook/checking/checking_worker.ts',
+  auditing_worker: 'webhook/audit/auditing_worker.ts',
   proving_worker: 'webhook/claims/proving_worker.ts',
 };
 

@@ -80,7 +80,7 @@ export function openClaims(prepared: Prepared, now: () => Date, waitMs: number =
 }
 
 /** Refuses claims after their trusted root has expired, even if the claims themselves are recent. */
-function refuseExpired({ parts: { trustedRootExpires: until } }: ClaimScope, now: Date): void {
+export function refuseExpired({ parts: { trustedRootExpires: until } }: ClaimScope, now: Date): void {
   if (until === undefined || now < new Date(until)) return;
   throw new WebhookError(
     'CLAIMS_UNAVAILABLE',

@@ -27,32 +27,68 @@ const LESS = 4;
 /** The number of attempts for a listing that expires on the API server before it is complete. */
 const ATTEMPTS = 3;
 
-interface Resource extends Judged {
+/** A resource as the API server offers it. */
+export interface Resource extends Judged {
   /** `/api/v1`, `/apis/apps/v1` */
   readonly base: string;
+  readonly kind: string;
   readonly isNamespaced: boolean;
 }
 
+/** @throws {WebhookError} CLUSTER_RESOURCE if a name is not that of a resource which an audit judges */
+export function refuseUnknownResources(names: readonly string[]): void {
+  const known = JUDGED.map(({ resource }) => resource);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown === undefined) return;
+  throw new WebhookError(
+    'CLUSTER_RESOURCE',
+    `${JSON.stringify(unknown)} is not a resource that an audit judges`,
+    {
+      hint: `use one of: ${known.join(', ')}`,
+    },
+  );
+}
+
 /**
- * Finds the preferred version of each resource. Resources that the cluster does not have are left out.
+ * Finds the preferred version of each resource that an audit judges. Resources that the cluster does not have are left out.
  * Rejects with {WebhookError} CLUSTER_*, and with CLUSTER_RESOURCE if `without` names a resource that is never judged
  */
-export async function openInventory(cluster: Cluster, without: readonly string[]): Promise<Inventory> {
-  const unknown = without.find((name) => !JUDGED.some(({ resource }) => resource === name));
-  if (unknown !== undefined)
-    throw new WebhookError(
-      'CLUSTER_RESOURCE',
-      `${JSON.stringify(unknown)} is not a resource that an audit judges`,
-      {
-        hint: `use one of: ${JUDGED.map(({ resource }) => resource).join(', ')}`,
-      },
-    );
+export async function judgedResources(
+  cluster: Cluster,
+  without: readonly string[],
+): Promise<readonly Resource[]> {
+  refuseUnknownResources(without);
   const wanted = JUDGED.filter(({ resource }) => !without.includes(resource));
   const groups = [...new Set(wanted.map(({ group }) => group))];
   const found = await Promise.all(groups.map((group) => resourcesOf(cluster, group)));
-  const resources = found
+  return found
     .flat()
     .filter(({ resource, group }) => wanted.some((one) => one.resource === resource && one.group === group));
+}
+
+/**
+ * Returns the function that fetches one page of a listing, without parsing it. It takes the token from the page before.
+ * The function rejects as `Cluster.get` does, and asks for fewer objects if a page is too large.
+ */
+export function openPages(cluster: Cluster, path: string): (next: string | undefined) => Promise<Uint8Array> {
+  let limit = PAGE;
+  return async function pageAt(next) {
+    const more = next === undefined ? '' : `&continue=${encodeURIComponent(next)}`;
+    try {
+      const bytes = await cluster.get(`${path}?limit=${limit}${more}`);
+      if (bytes === undefined) throw noAnswer(path);
+      return bytes;
+    } catch (error) {
+      if (!(error instanceof WebhookError && error.code === 'CLUSTER_TOO_LARGE') || limit === 1) throw error;
+      limit = Math.floor(limit / LESS);
+      return pageAt(next);
+    }
+  };
+}
+
+/** Rejects as `judgedResources` does. */
+export async function openInventory(cluster: Cluster, without: readonly string[]): Promise<Inventory> {
+  const resources = await judgedResources(cluster, without);
   return {
     namespaces: async () => {
       const pages = await pagesOf(cluster, '/api/v1/namespaces');
@@ -117,11 +153,20 @@ async function pagesOf(cluster: Cluster, path: string, limit = PAGE, attempt = 1
 /** The resources of a group in its preferred version. Empty if the cluster does not have the group. */
 async function resourcesOf(cluster: Cluster, group: string): Promise<readonly Resource[]> {
   const base = group === '' ? '/api/v1' : await preferredBase(cluster, group);
-  if (base === undefined) return [];
+  return base === undefined ? [] : resourcesAt(cluster, base, group);
+}
+
+/** The resources and subresources of one version of a group. Rejects as `Cluster.get` does, also if the cluster lacks that version */
+export async function resourcesAt(
+  cluster: Cluster,
+  base: string,
+  group: string,
+): Promise<readonly Resource[]> {
   return listIn(base, parsed(base, await cluster.get(base)), 'resources').map((one) => ({
     base,
     group,
     resource: textAt(one, 'name') ?? '',
+    kind: textAt(one, 'kind') ?? '',
     isNamespaced: at(one, 'namespaced') === true,
   }));
 }

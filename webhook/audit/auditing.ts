@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import { extname } from 'node:path';
+import type { ImageDigest } from '../../attest/image/index.ts';
+import { openThread } from '../../attest/thread.ts';
+import { ALL_ERRORS, type PackedError } from '../admission/packed_error.ts';
+import { WebhookError } from '../error.ts';
+import type { AuditAnswer, AuditingData, AuditQuestion, PageOutline } from './auditing_worker.ts';
+import type { JudgedPage, PageFacts } from './judging.ts';
+
+/** The thread of one scan. It holds one page at a time. Each function rejects with {WebhookError} INTERNAL if the thread has ended. */
+export interface Auditing {
+  /** Replaces the page. Rejects with {WebhookError} CLUSTER_UNAVAILABLE if the bytes are not a list */
+  read(page: Uint8Array): Promise<PageOutline>;
+  /** The images of one namespace on the page that are below these registries. */
+  images(namespace: string | undefined, registries: readonly string[]): Promise<readonly ImageDigest[]>;
+  judge(facts: PageFacts): Promise<JudgedPage>;
+  end(): Promise<void>;
+}
+
+const HEAP_MIB = 1024;
+/** The worker is beside this file: `.ts` in the source tree, `.js` in the build. */
+const FILE = `./auditing_worker${extname(import.meta.url).replace('cjs', 'js')}`;
+
+/** Each scan has a new thread, so that a server holds no memory for audits between them. */
+export function openAuditing(data: AuditingData): Auditing {
+  let isEnded = false;
+  const thread = openThread<AuditQuestion, AuditAnswer, PackedError>({
+    file: new URL(FILE, import.meta.url),
+    data,
+    heapMib: HEAP_MIB,
+    errors: ALL_ERRORS,
+    ended: (cause) => {
+      isEnded = true;
+      return ended(cause);
+    },
+  });
+  async function ask<T>(question: AuditQuestion, pick: (answer: AuditAnswer) => T | undefined): Promise<T> {
+    // A new thread would have no page, and would report it as empty.
+    const answer = isEnded ? undefined : pick(await thread.ask(question));
+    if (answer === undefined) throw ended();
+    return answer;
+  }
+  return {
+    read: (page) => ask({ page }, ({ outline }) => outline),
+    images: (namespace, registries) => ask({ namespace, registries }, ({ images }) => images),
+    judge: (facts) => ask({ facts }, ({ judged }) => judged),
+    end: () => {
+      isEnded = true;
+      return thread.end();
+    },
+  };
+}
+
+const ended = (cause?: unknown): WebhookError =>
+  new WebhookError('INTERNAL', 'the thread of the audit has ended', {
+    hint: 'if this continues, look for a policy that uses a lot of memory',
+    cause,
+  });

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// The code of the thread that parses and judges the objects of one scan.
+import { workerData } from 'node:worker_threads';
+import type { ImageDigest } from '../../attest/image/index.ts';
+import { answerAsThread } from '../../attest/thread.ts';
+import { attestedImages } from '../../engine/claims/attested.ts';
+import { type JudgeParts, openParts } from '../../engine/review/packed.ts';
+import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
+import { ALL_ERRORS, type PackedError } from '../admission/packed_error.ts';
+import { type JudgedPage, type PageFacts, pageJudge } from './judging.ts';
+import { type Page, readPage } from './page.ts';
+
+/** The data that the thread is started with. */
+export interface AuditingData {
+  /** The folder of the built programs. */
+  readonly toolchain: string;
+  readonly parts: JudgeParts;
+}
+
+/** The steps for one page: read it, find the images that require attestations in a namespace, judge it. */
+export type AuditQuestion =
+  | { readonly page: Uint8Array }
+  | { readonly namespace: string | undefined; readonly registries: readonly string[] }
+  | { readonly facts: PageFacts };
+
+/** The namespaces on a page, and the token for the next page. */
+export interface PageOutline extends Pick<Page, 'next'> {
+  readonly namespaces: ReadonlySet<string | undefined>;
+}
+
+/** The answer has the one member that belongs to its question. */
+export interface AuditAnswer {
+  readonly outline?: PageOutline;
+  readonly images?: readonly ImageDigest[];
+  readonly judged?: JudgedPage;
+}
+
+const { toolchain, parts }: AuditingData = workerData;
+const judgePage = pageJudge(openParts(parts, openRegoBuiltins(toolchain)), titlesOf(parts));
+let page: Page = { documents: [], next: undefined };
+
+answerAsThread<AuditQuestion, AuditAnswer, PackedError>(answer, { errors: ALL_ERRORS });
+
+function answer(question: AuditQuestion): AuditAnswer {
+  if ('facts' in question) return { judged: judgePage(page, question.facts) };
+  if ('registries' in question) {
+    const documents = page.documents.filter(({ id }) => id?.namespace === question.namespace);
+    return { images: attestedImages(documents, question.registries) };
+  }
+  page = readPage(question.page);
+  return { outline: { next: page.next, namespaces: new Set(page.documents.map(({ id }) => id?.namespace)) } };
+}
+
+function titlesOf(judge: JudgeParts): ReadonlyMap<string, string> {
+  const ruleSets = 'rules' in judge ? [judge.rules] : [...judge.environments.values()];
+  const entries = ruleSets
+    .flatMap(({ policies }) => policies)
+    .flatMap((policy) => (policy.parts.kind === 'compiled' ? policy.parts.compiled.entries : []));
+  return new Map(entries.map(({ rule }) => [rule.code, rule.title]));
+}

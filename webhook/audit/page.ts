@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import { listAt, textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { type Document, idOf, type JsonValue } from '../../engine/manifest/index.ts';
+import { flatten } from '../../engine/manifest/list.ts';
+import { WebhookError } from '../error.ts';
+
+/** One page of a listing. */
+export interface Page {
+  readonly documents: readonly Document[];
+  /** The token for the next page. Undefined on the last one. */
+  readonly next: string | undefined;
+}
+
+/**
+ * Splits a page into its objects. Their bytes stay as the API server sent them, as in an admission.
+ * @throws {WebhookError} CLUSTER_UNAVAILABLE if the bytes are anything else than a list, which would look like an empty one
+ */
+export function readPage(json: Uint8Array): Page {
+  const value = parsed(json);
+  const id = idOf(value);
+  const documents = flatten({ json, value, id, file: 'audit', line: 1, index: 0, pointer: '' });
+  if (!id?.kind.endsWith('List') || documents.length !== listAt(value, 'items').length)
+    throw new WebhookError(
+      'CLUSTER_UNAVAILABLE',
+      'the answer of the API server must be a list in compact JSON',
+    );
+  return { documents, next: textAt(value, 'metadata', 'continue') };
+}
+
+function parsed(json: Uint8Array): JsonValue {
+  try {
+    return parseJson(Buffer.from(json.buffer, json.byteOffset, json.length).toString('utf8'));
+  } catch {
+    // The parser's own message quotes the text, which may hold confidential values.
+    return null;
+  }
+}

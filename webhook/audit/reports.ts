@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the report objects of a cluster equal to the results of a scan.
+import { at, listAt, textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import type { ApiAnswer, ApiRequest } from '../cluster/api.ts';
+import { WebhookError } from '../error.ts';
+import type { Draft } from './drafts.ts';
+
+/** One of the two APIs for reports. */
+interface ReportApi {
+  readonly apiVersion: string;
+  /** The kind of reports in a namespace. The kind of the others begins with `Cluster`. */
+  readonly kind: string;
+  /** Members of a report that only this API has. */
+  readonly more: object;
+}
+
+const APIS: readonly ReportApi[] = [
+  { apiVersion: 'openreports.io/v1alpha1', kind: 'Report', more: { source: 'countersign' } },
+  { apiVersion: 'wgpolicyk8s.io/v1alpha2', kind: 'PolicyReport', more: {} },
+];
+
+const MANAGED_BY = 'app.kubernetes.io/managed-by';
+/** The digest of the results, and the generation that the report got when they were written. Any later edit raises the generation. */
+const WRITTEN = 'countersign.dev/written';
+const AS_METADATA = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
+
+type Ask = (request: ApiRequest) => Promise<ApiAnswer>;
+
+/** The reports of one kind during one scan. Each function rejects with {WebhookError} CLUSTER_* */
+export interface Reports {
+  readonly apiVersion: string;
+  readonly isNamespaced: boolean;
+  /** Writes a report unless the cluster has it already. Resolves with whether it was written. */
+  put(draft: Draft, time: Date): Promise<boolean>;
+  /** Returns a function for each of Countersign's reports that this scan has not put. The function deletes that report. */
+  stale(): readonly { readonly name: string; readonly remove: () => Promise<unknown> }[];
+}
+
+/** Lists the reports of earlier scans, for each kind whose CRD is installed. `failed` gets the error of a kind that cannot be listed. */
+export async function openReports(ask: Ask, failed: (error: unknown) => void): Promise<readonly Reports[]> {
+  const opening = APIS.flatMap((api) => [openKind(ask, api, true), openKind(ask, api, false)]);
+  const opened = await Promise.all(opening.map((one) => one.catch((error: unknown) => void failed(error))));
+  return opened.filter((reports) => reports !== undefined);
+}
+
+/** The metadata of a report that exists. */
+interface Stored {
+  readonly namespace: string | undefined;
+  readonly name: string;
+  readonly resourceVersion: string | undefined;
+  readonly generation: number;
+  readonly written: string | undefined;
+}
+
+async function openKind(ask: Ask, api: ReportApi, isNamespaced: boolean): Promise<Reports | undefined> {
+  const { apiVersion, more } = api;
+  const kind = isNamespaced ? api.kind : `Cluster${api.kind}`;
+  const pathOf = (namespace?: string): string =>
+    `/apis/${apiVersion}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${kind.toLowerCase()}s`;
+  const stored = await listStored(ask, pathOf());
+  if (stored === undefined) return undefined;
+
+  function write(draft: Draft, time: Date, before: Stored | undefined): Promise<ApiAnswer> {
+    const { namespace, name } = draft;
+    const path = before === undefined ? pathOf(namespace) : `${pathOf(namespace)}/${name}`;
+    const body = { apiVersion, kind, ...more, ...contentOf(draft, time, before) };
+    return ask({ method: before === undefined ? 'POST' : 'PUT', path, body, accept: AS_METADATA });
+  }
+
+  /** Writes a report whose name is taken by an object without Countersign's label, or that was deleted during the scan. */
+  async function writeAgain(draft: Draft, time: Date): Promise<ApiAnswer> {
+    const { value } = await ask({ path: `${pathOf(draft.namespace)}/${draft.name}`, accept: AS_METADATA });
+    return write(draft, time, value === undefined ? undefined : storedOf(value));
+  }
+
+  return {
+    apiVersion,
+    isNamespaced,
+    async put(draft, time) {
+      const before = stored.get(keyOf(draft));
+      stored.delete(keyOf(draft));
+      if (before !== undefined && before.written === `${draft.digest}/${before.generation}`) return false;
+      const first = await write(draft, time, before);
+      const { status } = first.value === undefined ? await writeAgain(draft, time) : first;
+      if (status === 409)
+        throw new WebhookError(
+          'CLUSTER_UNAVAILABLE',
+          `another writer keeps changing the ${kind} ${keyOf(draft)}`,
+        );
+      // 404: the namespace was deleted during the scan.
+      return status !== 404;
+    },
+    stale: () =>
+      [...stored.values()].map(({ namespace, name, resourceVersion }) => ({
+        name,
+        remove: () =>
+          ask({
+            method: 'DELETE',
+            path: `${pathOf(namespace)}/${name}`,
+            body: { preconditions: { resourceVersion } },
+          }),
+      })),
+  };
+}
+
+/** An update names the resource version that it replaces. A request that was held up therefore never overwrites a newer report. */
+function contentOf(draft: Draft, time: Date, before: Stored | undefined): object {
+  const timestamp = { seconds: Math.floor(time.getTime() / 1000), nanos: time.getUTCMilliseconds() * 1e6 };
+  const results: readonly object[] = parseJson(draft.results);
+  return {
+    metadata: {
+      name: draft.name,
+      resourceVersion: before?.resourceVersion,
+      labels: { [MANAGED_BY]: 'countersign' },
+      annotations: { [WRITTEN]: `${draft.digest}/${(before?.generation ?? 0) + 1}` },
+    },
+    summary: draft.summary,
+    results: results.map((result) => ({ ...result, timestamp })),
+  };
+}
+
+const keyOf = ({ namespace, name }: Pick<Draft, 'namespace' | 'name'>): string =>
+  namespace === undefined ? name : `${namespace}/${name}`;
+
+const storedOf = (report: unknown): Stored => ({
+  namespace: textAt(report, 'metadata', 'namespace'),
+  name: textAt(report, 'metadata', 'name') ?? '',
+  resourceVersion: textAt(report, 'metadata', 'resourceVersion'),
+  generation: Number(at(report, 'metadata', 'generation') ?? 0),
+  written: textAt(report, 'metadata', 'annotations', WRITTEN),
+});
+
+/** Undefined if the cluster does not have the kind. */
+async function listStored(ask: Ask, path: string): Promise<Map<string, Stored> | undefined> {
+  const stored = new Map<string, Stored>();
+  const query = `limit=500&labelSelector=${encodeURIComponent(`${MANAGED_BY}=countersign`)}`;
+  const accept = AS_METADATA.replace('Metadata', 'MetadataList');
+  let next: string | undefined = '';
+  while (next !== undefined) {
+    const { value }: ApiAnswer = await ask({
+      path: `${path}?${query}&continue=${encodeURIComponent(next)}`,
+      accept,
+    });
+    if (value === undefined) return undefined;
+    for (const report of listAt(value, 'items').map(storedOf)) stored.set(keyOf(report), report);
+    next = textAt(value, 'metadata', 'continue');
+  }
+  return stored;
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tells operators about the audits, in the log and in metrics.
+import type { Gauges } from '../gauges.ts';
+import { type Failure, failureOf, type Log } from '../log.ts';
+import { OUTCOMES } from './results.ts';
+import type { Scanned } from './scan.ts';
+
+/** The events of the audits of one replica. */
+export interface AuditStatus {
+  /** Called after each attempt to take or renew the Lease. */
+  competed(error: unknown): void;
+  scanned(scanned: Scanned, durationMs: number): void;
+}
+
+interface Told {
+  readonly gauges: Gauges;
+  readonly log: Log;
+  readonly now: () => Date;
+}
+
+export function openAuditStatus({ gauges, log, now }: Told, isHeld: () => boolean): AuditStatus {
+  let last: Scanned | undefined;
+  let complete: (Scanned & { readonly durationMs: number; readonly ended: Date }) | undefined;
+  let wasHeld = false;
+  let isFailing = false;
+  gauges.publish('audit_leader', () => Number(isHeld()));
+  gauges.publish('audit_complete', () => last && Number(last.failures.length === 0));
+  gauges.publish('audit_report_apis', () => last?.apis.length);
+  gauges.publish('audit_last_success_timestamp_seconds', () => complete && complete.ended.getTime() / 1000);
+  gauges.publish('audit_duration_seconds', () => complete && complete.durationMs / 1000);
+  gauges.publish('audit_objects', () => complete?.objects);
+  gauges.publish('audit_findings', () => {
+    const summary = complete?.summary;
+    return summary && OUTCOMES.map((outcome) => [outcome, summary[outcome]] as const);
+  });
+  return {
+    competed(error) {
+      if (error !== undefined && !isFailing)
+        log({ level: 'error', event: 'audit', result: 'no-lease', ...failureOf(error) });
+      isFailing = error !== undefined;
+      if (wasHeld === isHeld()) return;
+      wasHeld = !wasHeld;
+      log({ level: 'info', event: 'audit', result: wasHeld ? 'leading' : 'following' });
+      // The next holder publishes its own numbers, and sums over replicas must not count a scan twice.
+      [last, complete] = [undefined, undefined];
+    },
+    scanned(scanned, durationMs) {
+      const { objects, summary, written, removed, apis, failures } = scanned;
+      const isComplete = failures.length === 0;
+      last = scanned;
+      if (isComplete) complete = { ...scanned, durationMs, ended: now() };
+      for (const failure of failures)
+        log({ level: 'error', event: 'audit', result: 'failed', ...forServe(failure) });
+      if (apis.length === 0 && isComplete)
+        log({ level: 'warn', event: 'audit', result: 'no-reports', ...NO_CRDS });
+      log({
+        level: isComplete ? 'info' : 'error',
+        event: 'audit',
+        result: isComplete ? 'complete' : 'incomplete',
+        ...{ objects, ...summary, written, removed, durationMs: Math.round(durationMs) },
+      });
+    },
+  };
+}
+
+/** The hints of a listing name the flag of `countersign audit`. */
+const forServe = ({ hint, ...failure }: Failure): Failure =>
+  hint === undefined ? failure : { ...failure, hint: hint.replace('--without', '--audit-without') };
+
+const NO_CRDS = {
+  message:
+    'no reports were written: the cluster has neither openreports.io/v1alpha1 nor wgpolicyk8s.io/v1alpha2',
+  hint: 'install the CustomResourceDefinitions of OpenReports or PolicyReport; the next audit uses them',
+} as const;

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes the reports of one scan to every report API that the cluster has.
+import { failureOf } from '../log.ts';
+import { type Draft, reportName } from './drafts.ts';
+import type { Reports } from './reports.ts';
+
+/** The writes of one scan. A failed write is passed to `failed`, and the others go on. */
+export interface Writing {
+  put(drafts: readonly Draft[]): Promise<void>;
+  /** Deletes the reports that the scan has not put, except those about the given resources. */
+  removeStale(kept: readonly string[]): Promise<void>;
+  readonly counts: { readonly written: number; readonly removed: number };
+}
+
+/** The number of requests that wait for the API server at a time. */
+const AT_ONCE = 4;
+
+export function openWriting(
+  kinds: readonly Reports[],
+  { now, failed }: { readonly now: () => Date; readonly failed: (error: unknown) => void },
+): Writing {
+  const counts = { written: 0, removed: 0 };
+
+  async function runAll(tasks: (() => Promise<void>)[]): Promise<void> {
+    const work = async (): Promise<void> => {
+      for (let task = tasks.pop(); task !== undefined; task = tasks.pop())
+        await task().catch((error: unknown) => isTerminating(error) || failed(error));
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+  }
+
+  const putOne = (draft: Draft, reports: Reports) => async (): Promise<void> => {
+    if (await reports.put(draft, now())) counts.written += 1;
+  };
+
+  return {
+    counts,
+    put: (drafts) =>
+      runAll(
+        drafts.flatMap((draft) =>
+          kinds
+            .filter(({ isNamespaced }) => isNamespaced === (draft.namespace !== undefined))
+            .map((reports) => putOne(draft, reports)),
+        ),
+      ),
+    removeStale: (kept) =>
+      runAll(
+        kinds
+          .flatMap((reports) => reports.stale())
+          .filter(({ name }) => !kept.some((resource) => name.replace(/-\d+$/, '') === reportName(resource)))
+          .map(({ remove }) => async () => {
+            await remove();
+            counts.removed += 1;
+          }),
+      ),
+  };
+}
+
+/** A namespace that is being deleted accepts no new objects, and needs no report. */
+const isTerminating = (error: unknown): boolean =>
+  failureOf(error).message.includes('because it is being terminated');
