@@ -7,4 +7,4 @@ export type { Decision, Operation, Phase, PolicyReference, Verdict } from './dec
 export { type Finding, type FindingObject, objectId, type Severity } from './decide/finding.ts';
 export { EngineError, type EngineErrorCode, type Location, type Problem } from './error.ts';
 export type { Document, Source } from './manifest/index.ts';
-export type { Change, Judge, Judgement, Requester } from './review/change.ts';
+export type { Change, Judge, Judgement, Placement, Requester } from './review/change.ts';

@@ -36,6 +36,7 @@ export type ServerErrorCode =
   | 'NOT_READY'
   | 'CLAIMS_PENDING'
   | 'CLAIMS_UNAVAILABLE'
+  | 'NAMESPACE_UNKNOWN'
   | 'INTERNAL';
 
 /** Errors that prevent the server from starting or from being registered. */

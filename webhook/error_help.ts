@@ -121,6 +121,11 @@ export const WEBHOOK_HELP = {
     cause: 'The API server would not call the URL given with `--url`.',
     cure: 'Use https without user, query or fragment, for example `--url https://countersign.example:8443/v1/admit`.',
   },
+  NAMESPACE_UNKNOWN: {
+    cause:
+      'The environment of a namespace cannot be found: the ConfigMap of `namespacesFrom` is missing, or several environments select the namespace.',
+    cure: 'Create the ConfigMap, or change the labels of the namespace so that one environment selects it.',
+  },
   CLUSTER_CONFIG: {
     cause: 'The kubeconfig or its credential plugin cannot be used.',
     cure: 'Run `kubectl get namespaces` to test the access. Choose another file or context with `--kubeconfig FILE` and `--context NAME`.',

@@ -18,7 +18,8 @@
 // - `connections/` tracks open requests, so that a stopping server does not cut them off.
 // - `policies/` loads and reloads policies, trusted roots and signed statements.
 // - `recording/` signs, appends and indexes records, and publishes checkpoints.
-// - `cluster/` lists the objects of a running cluster for an audit.
+// - `cluster/` reads, writes and watches the objects of a running cluster.
+// - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.
 // - `certificate.ts` stores a CA and a certificate in the state folder. `manifest.ts` prints the webhook configuration.
 export { type JudgingThreads, openThreads, type ThreadsOptions } from './admission/threads.ts';
 export { warmUp } from './admission/warm.ts';
@@ -43,6 +44,7 @@ export { DEFAULT_LIMITS, type Limits } from './limits.ts';
 export type { Log, LogEvent } from './log.ts';
 export { hostOfUrl, type Target, webhookManifest } from './manifest.ts';
 export { type OpenWebhook, openWebhook, type WebhookSettings } from './open.ts';
+export { type NamespaceSource, namespacesIn, placementOf } from './placing/index.ts';
 export { type JudgeSettings, judgeLoader } from './policies/judge.ts';
 export { keepFresh } from './policies/roots.ts';
 export { type Loading, type LoadingReports, openPolicies } from './policies/serving.ts';

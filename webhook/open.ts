@@ -18,6 +18,9 @@ import { openPrepared } from './claims/prepared.ts';
 import { openProving } from './claims/proving.ts';
 import type { Connection } from './cluster/index.ts';
 import { openReaders } from './connections/readers.ts';
+import { openGauges } from './gauges.ts';
+import { openLineages } from './lineage/index.ts';
+import { openPlacing } from './placing/index.ts';
 import { type JudgeSettings, judgeLoader } from './policies/judge.ts';
 import { keepFresh } from './policies/roots.ts';
 import { type Loading, type LoadingReports, openPolicies, type ServingPolicies } from './policies/serving.ts';
@@ -83,7 +86,7 @@ export async function openWebhook(settings: WebhookSettings): Promise<OpenWebhoo
 }
 
 async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<OpenWebhook, 'close'>> {
-  const { host, ledger, system, reports, threads: count, project } = settings;
+  const { host, ledger, system, reports, threads: count, project, connection } = settings;
   const { installation } = settings.judge;
   const { state } = ledger;
   const { log } = reports;
@@ -99,13 +102,22 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     now,
   );
   const keeper = openKeeper(state);
+  const gauges = openGauges();
+  const placing = openPlacing(connection, log);
+  const lineages = connection && openLineages(connection.api, log);
+  gauges.publish('watch_age_seconds', () =>
+    [...placing.ages(), ...(lineages?.ages() ?? [])].map(([name, ms]) => [name, ms / 1000]),
+  );
   closing.push(
-    () => Promise.all([threads.close(), proving.close(), checks.close()]),
+    () => Promise.all([threads.close(), proving.close(), checks.close(), placing.close(), lineages?.close()]),
     () => keeper.close(),
   );
   const use: Loading['use'] = async (parts, asked, sets) => {
+    const mapped = 'project' in parts ? parts.project : undefined;
+    placing.refuseUnreachable(mapped);
     await keepPolicies(parts, { keeper, time: now().toISOString() });
     await threads.use(parts);
+    placing.use(mapped);
     claims.use(asked);
     checks.use(sets);
     readers?.use(parts);
@@ -139,7 +151,10 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     tls: { key: certificate.key, cert: certificate.cert },
     renew: certify,
     judge,
-    claims: (body) => claims.about(body),
+    claims: claims.about,
+    place: placing.placeBody,
+    ...(lineages === undefined ? {} : { lineage: lineages.of }),
+    gauges,
     notReady: () => [
       ...(policies.notReady().length > 0 ? policies.notReady() : threads.notReady()),
       ...recording.trouble(),

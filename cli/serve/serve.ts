@@ -57,6 +57,7 @@ export const serve: Verb = {
     },
     env: { value: 'NAME', help: 'evaluate every request for this environment, whatever its namespace' },
     ...CLUSTER_FLAG,
+    warn: { help: 'without a Project: allow what rules would deny, and answer with a warning' },
     policy: {
       value: 'PATH',
       multiple: true,
@@ -243,6 +244,7 @@ export function judgeSettings(
     builtins: openRegoBuiltins(installation.toolchain),
     projectFile: args.text('project'),
     environment: args.text('env'),
+    onlyWarns: args.has('warn'),
     inCluster: (project) => clusterProject(args, project),
     policies: (reader) => policiesAsked(args, reader),
     bundles: (project) => ({ ...bundleSettings(args, io, project), follow: args.has('follow') }),

@@ -8,13 +8,23 @@ import type { RegoVersion } from '../policy/sources.ts';
 import { canonicalBytes } from '../record/canonical.ts';
 import type { RegoLimits } from '../rego/limits.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
+import { type Exemption, exemptionFaults } from './exemptions.ts';
+import { selectorFaults } from './namespaces.ts';
 import { type Forge, type LoginRule, type Person, peopleFaults, type WaiverRule } from './people.ts';
 import { validate } from './project.validate.js';
 import { retentionFaults } from './retention.ts';
 import { faultsBy } from './schema.ts';
-import type { CustomKind, Environment, LedgerSettings, ProjectIssuer, Registry } from './sections.ts';
+import type {
+  CustomKind,
+  Environment,
+  InventorySettings,
+  LedgerSettings,
+  ProjectIssuer,
+  Registry,
+} from './sections.ts';
 import { declaredTwice } from './twice.ts';
 
+export { environmentOfNamespace } from './namespaces.ts';
 export type {
   ArchiveIn,
   Attestations,
@@ -30,6 +40,8 @@ export type {
 export interface Project {
   readonly environments: readonly Environment[];
   readonly unmapped: 'deny' | 'warn' | 'allow';
+  readonly exemptions?: readonly Exemption[];
+  readonly inventory?: InventorySettings;
   /** The scope of custom kinds whose CustomResourceDefinitions are not available. */
   readonly customKinds?: readonly CustomKind[];
   readonly policies: readonly {
@@ -76,7 +88,10 @@ type Stated = Partial<Omit<Project, 'digest'>>;
  */
 export function readProject(source: Source, reader: YamlReader): Project {
   const document = onlyDocument(source, reader);
-  const faults = faultsBy(validate)(document.value);
+  // A failed `if` only repeats the fault of its branch.
+  const faults = faultsBy(validate)(document.value).filter(
+    ({ message }) => !/^must match "(?:then|else)"/.test(message),
+  );
   const stated: unknown = document.value;
   if (faults.length > 0 || !isStated(stated)) {
     const problems = faults.map(
@@ -87,7 +102,7 @@ export function readProject(source: Source, reader: YamlReader): Project {
       hint: 'docs/project.md lists every key',
     });
   }
-  refuseMalformedNames(stated, source, document);
+  refuseMalformed(stated, source, document);
   refuseAmbiguous(stated, source, document);
   return {
     ...stated,
@@ -125,15 +140,18 @@ function onlyDocument(source: Source, reader: YamlReader): Document {
   return first;
 }
 
-/** Refuses malformed globs of policy namespaces. Such a glob could match nothing and silently disable rules. */
-function refuseMalformedNames(stated: Stated, source: Source, document: Document): void {
-  const problems = (stated.policies ?? []).flatMap(({ namespaces = [] }, index) => {
+/** Refuses malformed globs, dates and selectors. Each of them could silently disable rules. */
+function refuseMalformed(stated: Stated, source: Source, document: Document): void {
+  const globs = (stated.policies ?? []).flatMap(({ namespaces = [] }, index) => {
     const malformed = malformedName(namespaces);
     if (malformed === undefined) return [];
     const pointer = `/policies/${index}/namespaces/${namespaces.indexOf(malformed)}`;
     const message = `${JSON.stringify(malformed)} is not a valid glob`;
-    return [{ message, location: locate(source, document, pointer) }];
+    return [{ message, pointer }];
   });
+  const problems = [...globs, ...exemptionFaults(stated), ...selectorFaults(stated)].map(
+    ({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }),
+  );
   if (problems.length > 0)
     throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, { problems });
 }
@@ -155,18 +173,6 @@ export function environmentNamed(project: Project, name: string): Environment {
   throw new EngineError('ENVIRONMENT_UNKNOWN', `there is no environment ${JSON.stringify(name)}`, {
     hint: known === '' ? 'the Project declares no environments' : `the Project declares: ${known}`,
   });
-}
-
-/** The environment that a namespace belongs to, if any. Without a namespace it is the environment for cluster-scoped objects. */
-export function environmentOfNamespace(
-  project: Project,
-  namespace: string | undefined,
-): Environment | undefined {
-  return project.environments.find((environment) =>
-    namespace === undefined
-      ? environment.clusterScoped === true
-      : environment.namespaces?.includes(namespace) === true,
-  );
 }
 
 /**

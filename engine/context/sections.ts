@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Types for sections of the Project.
+import type { Enforce, Enforcements } from '../decide/enforcement.ts';
 import type { Severity } from '../decide/finding.ts';
-import type { Enforcement } from '../decide/findings.ts';
 import type { ApprovalRule, BreakGlassRule } from './people.ts';
 
 /** Which attestations are fetched. They must be signed by a signer that is trusted for `provenance` in this environment. */
@@ -119,13 +119,35 @@ export type PublishTo =
   | { readonly timestamp: string; readonly directory: string }
   | { readonly witness: string; readonly key: string };
 
+/** A label selector of Kubernetes. All of its conditions must hold. */
+export interface LabelSelector {
+  readonly matchLabels?: Readonly<Record<string, string>>;
+  readonly matchExpressions?: readonly {
+    readonly key: string;
+    readonly operator: 'In' | 'NotIn' | 'Exists' | 'DoesNotExist';
+    readonly values?: readonly string[];
+  }[];
+}
+
+/** The objects of the cluster that rules see as `data.inventory`. */
+export interface InventorySettings {
+  readonly kinds: readonly { readonly apiVersion: string; readonly kind: string }[];
+  /** How old the inventory may be, such as `90s`, `5m` or `1h`. Default: `2m`. */
+  readonly maxAge?: string;
+}
+
 /** A deployment target and its requirements. */
 export interface Environment {
   readonly name: string;
   readonly tier: 'production' | 'staging' | 'testing' | 'development' | 'other';
   /** The cluster of its namespaces. Absent: any cluster. */
   readonly cluster?: string;
+  /** Names of namespaces, or patterns with one `*`. */
   readonly namespaces?: readonly string[];
+  /** Further namespaces, by their labels. */
+  readonly namespaceSelector?: LabelSelector;
+  /** Further namespaces, from the key `namespaces` of a ConfigMap. */
+  readonly namespacesFrom?: { readonly configMap: { readonly namespace: string; readonly name: string } };
   /** The version of Kubernetes in this environment, such as `1.34`. It determines which API versions exist. */
   readonly kubernetes?: string;
   /** Whether `check --against` may turn earlier faults into warnings. The person who runs the check chooses what it compares with. */
@@ -139,8 +161,15 @@ export interface Environment {
     /** The version of the pack. Absent: the first one, so that a Project keeps its rules. */
     readonly version?: number;
     readonly parameters?: Readonly<Record<string, unknown>>;
+    /** Overrides `enforce` of the environment for the rules of this pack. */
+    readonly enforce?: Enforce;
   }[];
-  readonly rules?: Readonly<Record<string, Enforcement>>;
+  /** How strictly rules are enforced. Default: `deny`. */
+  readonly enforce?: Enforce;
+  /** Overrides `enforce` of the environment and its packs for single rules. */
+  readonly rules?: Enforcements;
+  /** With `warn`, an update is denied only for the findings that it adds. Default: `deny`. */
+  readonly existing?: 'warn' | 'deny';
   /** The severity from which denials of rules block. Below it they warn. Absent: all of them block. */
   readonly failOn?: Severity;
   /** Files of Helm values for charts that are checked for this environment. Files of `--values` override them. */

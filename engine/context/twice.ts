@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { areCrossing } from './names.ts';
 import type { CustomKind, Environment, ProjectIssuer } from './sections.ts';
 
 /** Finds settings that are declared twice. Otherwise their order would decide which one applies. */
@@ -72,6 +73,16 @@ function faultsOf(
       const message = `namespace ${JSON.stringify(namespace)} already belongs to environment ${JSON.stringify(owner)}`;
       return owner === undefined ? [] : [{ message, member: `namespaces/${index}` }];
     }),
+    ...namespaces.flatMap((pattern, index) =>
+      nearby.flatMap((other) =>
+        (other.namespaces ?? [])
+          .filter((theirs) => areCrossing(pattern, theirs))
+          .map((theirs) => ({
+            message: `a namespace can fit both ${JSON.stringify(pattern)} and ${JSON.stringify(theirs)} of environment ${JSON.stringify(other.name)}`,
+            member: `namespaces/${index}`,
+          })),
+      ),
+    ),
   ];
 }
 

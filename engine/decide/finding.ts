@@ -48,6 +48,10 @@ export interface Finding {
   readonly accepted?: string;
 }
 
+/** Whether a finding denies, or would deny if its rule were enforced fully. */
+export const denies = ({ result, wouldDeny }: Pick<Finding, 'result' | 'wouldDeny'>): boolean =>
+  result === 'fail' || wouldDeny === true;
+
 const SURROGATE = /[\ud800-\udfff]/;
 
 /** Compares texts by their UTF-8 bytes. Comparing UTF-16 is faster and gives the same order, except for surrogates. */

@@ -4,6 +4,7 @@ import { type OfferedFix, readFix } from '../fix/operation.ts';
 import type { RawResult } from '../policy/policy.ts';
 import type { Rule } from '../policy/rule.ts';
 import { type BuiltinFailure, isRegoObject, type RegoValue } from '../rego/index.ts';
+import { type Enforcements, enforcementAt, enforceOf } from './enforcement.ts';
 import { limitedBy } from './fail_on.ts';
 import {
   type Finding,
@@ -13,18 +14,17 @@ import {
   type Severity,
 } from './finding.ts';
 
-/** How an environment enforces one rule: `deny` uses the result of the rule, `warn` only warns, and `audit` only records. */
-export type Enforcement = 'deny' | 'warn' | 'audit';
-
 /** The object, time and enforcement that raw results are turned into findings with. */
 export interface FindingFrame {
   readonly object: FindingObject;
   readonly time: Date;
-  readonly enforcement: Readonly<Record<string, Enforcement>>;
+  readonly enforcement: Enforcements;
   /** The severity from which denials block. Absent: all of them block. */
   readonly failOn?: Severity | undefined;
   /** Set if findings keep the fixes that rules offer. At admission and in an audit, nobody could apply them. */
   readonly keepsFixes?: boolean;
+  /** Set if findings that a milder enforcement keeps from denying are marked with `wouldDeny`. */
+  readonly marksMilder?: boolean;
 }
 
 interface Said {
@@ -59,6 +59,7 @@ function fromResult(
     entry.effect === 'fail' && suffix !== undefined && excepted.has(`${packageOf(entry.path)}/${suffix}`);
   const result = isExcepted ? 'skip' : resultOf(entry.effect === 'warn' ? 'warn' : 'fail', rule, frame);
   const stated = rule.isSeverityAssumed ? undefined : rule.severity;
+  const isMilder = frame.marksMilder === true && !isExcepted && entry.effect !== 'warn' && result !== 'fail';
   return said.map((item) => ({
     rule: rule.code,
     result: limitedBy(frame.failOn, result, item.severity ?? stated),
@@ -68,6 +69,9 @@ function fromResult(
     ...(rule.remedy === undefined ? {} : { remedy: rule.remedy }),
     object: frame.object,
     ...(item.path === undefined ? {} : { path: item.path }),
+    ...(isMilder && limitedBy(frame.failOn, 'fail', item.severity ?? stated) === 'fail'
+      ? { wouldDeny: true }
+      : {}),
     ...(frame.keepsFixes === true ? item.offered : {}),
   }));
 }
@@ -76,7 +80,7 @@ const lastOf = (path: readonly string[]): string => path.at(-1) ?? '';
 const packageOf = (path: readonly string[]): string => path.slice(0, -1).join('.');
 
 function resultOf(result: 'fail' | 'warn', rule: Rule, frame: FindingFrame): FindingResult {
-  const enforcement = frame.enforcement[rule.code];
+  const enforcement = enforcementAt(enforceOf(frame.enforcement, rule.code), frame.time);
   if (enforcement === 'audit') return 'skip';
   if (enforcement === 'warn') return 'warn';
   const isEarly = rule.effectiveOn !== undefined && frame.time.getTime() < Date.parse(rule.effectiveOn);

@@ -3,7 +3,7 @@ import { isRecord, type Members } from '../../attest/members.ts';
 import { EngineError } from '../error.ts';
 import type { Style } from '../policy/rule.ts';
 import { exactText, parseExact } from '../record/canonical.ts';
-import type { Finding } from './finding.ts';
+import { denies, type Finding } from './finding.ts';
 
 /** Both versions of an object that an UPDATE did not change in substance. Integers are exact, and fields of controllers are removed. */
 export interface Unchanged {
@@ -92,18 +92,18 @@ export function inherit(
   said: readonly Finding[],
   about: { readonly unchanged: Unchanged; readonly style: Style },
 ): readonly Finding[] {
-  const known = new Set(said.filter(({ result }) => result === 'fail').map(keyOf));
+  const known = new Set(said.filter(denies).map(keyOf));
   return findings.map((finding) =>
-    finding.result === 'fail' && known.has(keyOf(finding)) && isInPlace(finding, about)
+    denies(finding) && known.has(keyOf(finding)) && isInPlace(finding, about)
       ? inheritedOf(finding)
       : finding,
   );
 }
 
-/** Turns an inherited fail into a warning. */
-export const inheritedOf = <T extends Omit<Finding, 'object'>>(finding: T): T => ({
+/** Turns an inherited denial into a warning. A finding that is only recorded stays so. */
+export const inheritedOf = ({ wouldDeny, ...finding }: Finding): Finding => ({
   ...finding,
-  result: 'warn',
+  result: wouldDeny === true ? finding.result : 'warn',
   inherited: true,
 });
 

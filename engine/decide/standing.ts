@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Findings that do not depend on the loaded rules, and the count of passed objects.
+import { fitsName, rankOf } from '../context/names.ts';
 import type { Remark } from '../manifest/index.ts';
 import type { Operation, Phase } from './decision.ts';
 import type { Finding, FindingObject } from './finding.ts';
@@ -42,7 +43,7 @@ export function kindFindings(isObject: boolean, object: FindingObject): readonly
  */
 function strangerFindings(environment: Scope, object: FindingObject): readonly Finding[] {
   const { namespace } = object;
-  if (namespace === undefined || environment?.namespaces?.includes(namespace) !== false) return [];
+  if (namespace === undefined || environment === undefined || mayBelong(namespace, environment)) return [];
   return [
     {
       rule: 'environment.namespace',
@@ -58,8 +59,25 @@ function strangerFindings(environment: Scope, object: FindingObject): readonly F
   ];
 }
 
-/** The name and namespaces of an environment. */
-type Scope = { readonly name: string; readonly namespaces?: readonly string[] } | undefined;
+/** The name and namespaces of an environment, see `JudgedEnvironment`. */
+type Scope =
+  | {
+      readonly name: string;
+      readonly namespaces?: readonly string[];
+      readonly elsewhere?: readonly string[];
+      readonly named?: readonly string[];
+    }
+  | undefined;
+
+/** Whether no name or pattern of another environment fits a namespace better, and the namespace is within the limits of this one. */
+function mayBelong(
+  namespace: string,
+  { namespaces, named = namespaces, elsewhere }: NonNullable<Scope>,
+): boolean {
+  const fitOf = (patterns: readonly string[] = []): number =>
+    Math.max(0, ...patterns.filter((pattern) => fitsName(pattern, namespace)).map(rankOf));
+  return (namespaces === undefined || fitOf(namespaces) > 0) && fitOf(named) >= fitOf(elsewhere);
+}
 
 /** Findings about values and namespaces that the author may not have meant. */
 export const placeFindings = (

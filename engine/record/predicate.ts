@@ -8,6 +8,7 @@ import { at, isRecord } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import { faultsBy, type SchemaFault } from '../context/schema.ts';
 import type { Operation, Phase, Verdict } from '../decide/decision.ts';
+import type { Enforcement } from '../decide/enforcement.ts';
 import type { ExemptionUsed, FindingResult, Severity } from '../decide/finding.ts';
 import { EngineError } from '../error.ts';
 import { validate } from './decision.validate.js';
@@ -60,6 +61,17 @@ export interface RecordedFinding {
   readonly exemption?: ExemptionUsed;
 }
 
+/** An object of the cluster that already had a finding. `digest` is its digest as in `set.txt`. */
+export interface RecordedProof {
+  /** The version before an update, the owner that a controller made the object from, or an earlier object of the same workload. */
+  readonly relation: 'previous-version' | 'owner' | 'predecessor';
+  /** `<group>/<Kind>/<namespace>/<name>` */
+  readonly object: string;
+  readonly uid?: string;
+  readonly resourceVersion?: string;
+  readonly digest: Sha256;
+}
+
 /** A verified statement about an image. `digest` is the digest of its signed bytes. */
 export interface RecordedStatement {
   readonly subject: Sha256;
@@ -97,6 +109,8 @@ export interface DecisionPredicate {
   readonly id: string;
   readonly phase: Phase;
   readonly verdict: Verdict;
+  /** How strictly the environment enforced its rules. Absent in checks, and in records of versions that did not set `wouldDeny`. */
+  readonly enforce?: Enforcement;
   readonly enforced: boolean;
   readonly basis: 'policy' | 'waiver' | 'break-glass';
   readonly engine: {
@@ -134,6 +148,8 @@ export interface DecisionPredicate {
   }[];
   readonly evaluated: { readonly objects: number; readonly rules: number };
   readonly findings: readonly RecordedFinding[];
+  /** In the record of an admission: the objects that prove that its inherited findings are older than the request. */
+  readonly existing?: readonly RecordedProof[];
   readonly omittedFindings?: readonly {
     readonly rule: string;
     readonly result: FindingResult;

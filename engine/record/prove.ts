@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Trust, type Verified, verifyRecord } from '../../attest/index.ts';
+import { fitsAny } from '../context/names.ts';
 import { EngineError } from '../index.ts';
 import { count, type FindList, type ListedObjects, objectsOf } from './listing.ts';
 import { DECISION_TYPES, type DecisionPredicate, decisionOf } from './predicate.ts';
@@ -160,7 +161,7 @@ function scopeCheck(
   const objects = listed instanceof EngineError ? [] : listed.objects;
   const stranger = objects.find(({ id }) => namespaces !== undefined && !isWithin(namespaces, id));
   const faults = [
-    ...(wanted.namespace === undefined || namespaces?.includes(wanted.namespace) !== false
+    ...(wanted.namespace === undefined || namespaces === undefined || fitsAny(namespaces, wanted.namespace)
       ? []
       : [`not for namespace ${JSON.stringify(wanted.namespace)}`]),
     ...clusterFaults(clusters, wanted.cluster),
@@ -188,7 +189,7 @@ const quoted = (names: readonly string[]): string => names.map((name) => JSON.st
 /** Whether an object is in one of the namespaces. Objects without a namespace always are. */
 function isWithin(namespaces: readonly string[], id: string): boolean {
   const [, , namespace = ''] = id.split('/');
-  return namespace === '' || namespaces.includes(namespace);
+  return namespace === '' || fitsAny(namespaces, namespace);
 }
 
 /** Checks the time. `startBy` limits when the set may be applied for the first time, and `at` is the time when that happens or happened. */

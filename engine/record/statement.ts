@@ -8,7 +8,13 @@ import type { Judgement, Kept, Requester } from '../review/change.ts';
 import { KUBERNETES_MINOR } from '../schema/table.ts';
 import { canonicalText, isAscending } from './canonical.ts';
 import { evidenceOf } from './evidence.ts';
-import { DECISION_PREDICATE_TYPE, LARGE_PREDICATE_TYPE, refuseMalformed, type Sha256 } from './predicate.ts';
+import {
+  DECISION_PREDICATE_TYPE,
+  LARGE_PREDICATE_TYPE,
+  type RecordedProof,
+  refuseMalformed,
+  type Sha256,
+} from './predicate.ts';
 
 export { DECISION_PREDICATE_TYPE } from './predicate.ts';
 
@@ -179,10 +185,12 @@ function predicateOf(
     approvalRule: approvalOf(judgement),
     basis: decision.basis ?? 'policy',
     contextDigest: sha256(decision.contextDigest),
+    enforce: judgement.enforce,
     enforced: decision.enforced,
     engine: enginePart(engine),
     evaluated: { objects: decision.evaluated.objects, rules: decision.evaluated.rules },
     evidence,
+    existing: judgement.existing?.map(proofPart),
     findings,
     id: decision.id,
     images: version.images,
@@ -331,6 +339,7 @@ function findingPart(
 
 const findingOf = (finding: Finding): unknown => ({
   controls: finding.controls,
+  exemption: finding.exemption && { reason: finding.exemption.reason, until: finding.exemption.until },
   inherited: finding.inherited,
   object: objectId(finding.object),
   path: finding.path,
@@ -338,4 +347,13 @@ const findingOf = (finding: Finding): unknown => ({
   rule: finding.rule,
   severity: finding.severity,
   waiver: finding.waiver,
+  wouldDeny: finding.wouldDeny,
+});
+
+const proofPart = ({ digest, object, relation, resourceVersion, uid }: RecordedProof): unknown => ({
+  digest,
+  object,
+  relation,
+  resourceVersion,
+  uid,
 });

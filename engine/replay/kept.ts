@@ -4,9 +4,9 @@
 import { hash } from 'node:crypto';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
 import type { Finding, Severity } from '../decide/finding.ts';
-import type { Enforcement } from '../decide/findings.ts';
 import { EngineError } from '../error.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
 import { type FileType, fileContent } from '../manifest/index.ts';
@@ -16,7 +16,7 @@ import { isNative } from '../policy/rule.ts';
 import type { Unrepeatable } from '../record/predicate.ts';
 import { isHidden } from '../record/redact.ts';
 import { isSecret } from '../record/secret.ts';
-import type { Change, Kept, Requester } from '../review/change.ts';
+import type { Change, Kept, Placement, Requester } from '../review/change.ts';
 import { oldOf } from '../review/earlier.ts';
 import type { EnvironmentRules, JudgedEnvironment } from '../review/rules.ts';
 import { isSopsSecret } from '../review/sops.ts';
@@ -25,9 +25,9 @@ import { maskSecret } from './mask.ts';
 const API_VERSION = 'countersign.dev/v1alpha1';
 
 /** The rules and settings of a judgement, without its policies. The record lists the policies. */
-export interface KeptRules {
+export interface KeptRules
+  extends Pick<EnvironmentRules, 'enforcement' | 'existing' | 'exemptions' | 'isJudgedAsBefore'> {
   readonly environment?: JudgedEnvironment;
-  readonly enforcement: Readonly<Record<string, Enforcement>>;
   /** The severity from which denials blocked. Absent if all of them did, as in inputs of earlier versions. */
   readonly failOn?: Severity;
   readonly projectDigest?: string;
@@ -90,6 +90,10 @@ interface Written {
    * (`Document.isReadAsBefore`).
    */
   readonly workloads?: 'all';
+  /** Set for admissions and audits since the controllers of Kubernetes are known (`EnvironmentRules.isJudgedAsBefore`). */
+  readonly controllers?: 'known';
+  readonly placement?: Placement;
+  readonly lineage?: Lineage;
   readonly bench: KeptRules;
 }
 
@@ -98,7 +102,7 @@ const textOf = (bytes: Uint8Array): string =>
 
 /** Makes the stored inputs of a change. Every value of a Secret is replaced by one of the same length and class. */
 export function keep({ change, rules, decision, unmapped }: Judged): Kept {
-  const { phase, operation, namespace, requester, request, oidc, asked, claims } = change;
+  const { phase, operation, namespace, requester, request, oidc, asked, claims, placement, lineage } = change;
   const old = oldOf(change);
   const written: Written = {
     apiVersion: API_VERSION,
@@ -115,6 +119,9 @@ export function keep({ change, rules, decision, unmapped }: Judged): Kept {
     ...(decision.trustDigest === undefined ? {} : { trustDigest: decision.trustDigest }),
     documents: change.documents.map(keepDocument),
     workloads: 'all',
+    ...(phase === 'check' ? {} : { controllers: 'known' }),
+    ...(placement === undefined ? {} : { placement }),
+    ...(lineage === undefined ? {} : { lineage }),
     bench: keptRules(rules, { unmapped, standing: standingAt(rules, decision) }),
   };
   // `Buffer.from` may return a slice of Node's shared pool, and the whole pool would then be sent to another thread.
@@ -151,9 +158,12 @@ function keptRules(
   rules: EnvironmentRules,
   { unmapped, standing }: { readonly [name in 'unmapped' | 'standing']: KeptRules[name] },
 ): KeptRules {
-  const { enforcement, failOn, environment, projectDigest, schema, strictErrors } = rules;
+  const { enforcement, failOn, environment, projectDigest, schema, strictErrors, existing, exemptions } =
+    rules;
   return {
     enforcement,
+    ...(existing === undefined ? {} : { existing }),
+    ...(exemptions === undefined ? {} : { exemptions }),
     ...(failOn === undefined ? {} : { failOn }),
     ...(environment === undefined ? {} : { environment }),
     ...(projectDigest === undefined ? {} : { projectDigest }),
@@ -206,9 +216,12 @@ export function readKept(bytes: Uint8Array): KeptInput {
     claims,
     trustDigest,
     workloads,
+    controllers,
+    placement,
+    lineage,
   } = value;
   return {
-    rules,
+    rules: phase === 'check' || controllers === 'known' ? rules : { ...rules, isJudgedAsBefore: true },
     change: {
       phase,
       operation,
@@ -217,6 +230,8 @@ export function readKept(bytes: Uint8Array): KeptInput {
         ...(workloads === undefined ? { isReadAsBefore: true } : {}),
       })),
       sources: [],
+      ...(placement === undefined ? {} : { placement }),
+      ...(lineage === undefined ? {} : { lineage }),
       ...(namespace === undefined ? {} : { namespace }),
       ...(requester === undefined ? {} : { requester }),
       ...(oidc === undefined ? {} : { oidc }),

@@ -25,7 +25,7 @@ export interface Replayable {
 export interface Instead {
   readonly policies: readonly Policy[];
   /** The new settings of the environment. Absent: the recorded ones are used. */
-  readonly settings?: Pick<EnvironmentRules, 'enforcement' | 'failOn'>;
+  readonly settings?: Pick<EnvironmentRules, 'enforcement' | 'failOn' | 'existing' | 'exemptions'>;
 }
 
 /** The names of the predicate members that differ. Empty if the statement is the same, byte for byte. */
@@ -57,12 +57,15 @@ const predicateIn = (statement: Uint8Array): Readonly<Record<string, unknown>> =
   Object(at(parseJson(Buffer.from(statement).toString('utf8')), 'predicate'));
 
 function judgeAgain(kept: KeptInput, decision: DecisionPredicate, instead: Instead): Judgement {
-  const { environment, projectDigest, strictErrors, schemaMinor, standing } = kept.rules;
-  const { enforcement, failOn } = instead.settings ?? kept.rules;
+  const { environment, projectDigest, strictErrors, schemaMinor, standing, isJudgedAsBefore } = kept.rules;
+  const { enforcement, failOn, existing, exemptions } = instead.settings ?? kept.rules;
   const rules: EnvironmentRules = {
     policies: instead.policies,
     isMasked: true,
     enforcement,
+    ...(existing === undefined ? {} : { existing }),
+    ...(exemptions === undefined ? {} : { exemptions }),
+    ...(isJudgedAsBefore === undefined ? {} : { isJudgedAsBefore }),
     ...(failOn === undefined ? {} : { failOn }),
     ...(environment === undefined ? {} : { environment }),
     ...(projectDigest === undefined ? {} : { projectDigest }),
@@ -91,7 +94,10 @@ export interface Change {
 
 /** Repeats a decision with other policies. @param label the label that contains the team of an object */
 export function replayInstead(record: Replayable, instead: Instead, label: string): Change {
-  const { rules, change } = readKept(record.kept);
+  const {
+    rules: { isJudgedAsBefore: _before, ...rules },
+    change,
+  } = readKept(record.kept);
   // New policies see everything that this version reads, even in an old record.
   const documents = change.documents.map(
     ({ isReadAsBefore: _, isSopsDenied: _denied, ...document }) => document,

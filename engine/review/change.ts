@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
+import type { Enforcement } from '../decide/enforcement.ts';
 import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.ts';
 import type { ApprovalCount, ChangeOrigin } from '../people/approval.ts';
 import type { Claims } from '../policy/input.ts';
-import type { Unrepeatable } from '../record/predicate.ts';
+import type { RecordedProof, Unrepeatable } from '../record/predicate.ts';
 import type { ObjectSet } from '../record/set.ts';
 
 /** One change that is to be judged, in the form that the command line and the webhook pass to the engine. */
@@ -25,6 +27,10 @@ export interface Change {
   readonly oidc?: readonly JsonObject[];
   /** The namespace of the request. It determines the environment. */
   readonly namespace?: string;
+  /** The environment of the namespace, if its labels or a list in the cluster decide that. */
+  readonly placement?: Placement;
+  /** For an object that a controller of Kubernetes creates: its owner and its predecessor. */
+  readonly lineage?: Lineage;
   /** The requester and the authors of a checked set. At admission, `requester` has the requester. */
   readonly asked?: ChangeOrigin;
   /** The verified attestations of the images. Absent if the environment does not look for attestations. */
@@ -34,6 +40,14 @@ export interface Change {
    * environment's rules have the digest.
    */
   readonly trustDigest?: string;
+}
+
+/** The environment that the cluster gives a namespace. */
+export interface Placement {
+  /** Absent if the namespace belongs to no environment. */
+  readonly environment?: string;
+  /** Set for an update of a Namespace whose new labels take it out of that environment. */
+  readonly isLeaving?: true;
 }
 
 /** The requester of an admission, as the AdmissionRequest describes it. */
@@ -54,6 +68,10 @@ export interface Judgement {
   /** Returns every image of the objects, each reference once. The search runs only when this is called, since only a record needs it. */
   readonly images: () => readonly { readonly ref: string; readonly digest?: string }[];
   readonly requester?: Requester;
+  /** At admission and in an audit: how strictly the environment enforced its rules at that time, apart from packs and single rules. */
+  readonly enforce?: Enforcement;
+  /** The objects of the cluster that prove that inherited findings are older than the request. Absent if there are none. */
+  readonly existing?: readonly RecordedProof[];
   /** The verified attestations and tokens, which the record lists. */
   readonly proved?: Pick<Change, 'claims' | 'oidc'>;
   /** The clusters and namespaces that the verdict is limited to. */

@@ -2,7 +2,7 @@
 import { askOfElements, type Said } from '../decide/elements.ts';
 import { encryptedFindings } from '../decide/encrypted.ts';
 import { limitedBy } from '../decide/fail_on.ts';
-import type { Finding } from '../decide/finding.ts';
+import { denies, type Finding } from '../decide/finding.ts';
 import { dedupe, errorFinding, failureFinding, findingsOf } from '../decide/findings.ts';
 import { inherit } from '../decide/inherited.ts';
 import { kindFindings, NOT_APPLICABLE, notApplicable, placeFindings } from '../decide/standing.ts';
@@ -14,7 +14,7 @@ import { isNative, type Rule, type Style } from '../policy/rule.ts';
 import { inputLine } from '../record/inputs.ts';
 import { objectOf } from '../record/set.ts';
 import type { Earlier } from './earlier.ts';
-import type { EnvironmentRules } from './rules.ts';
+import { type EnvironmentRules, marksMilder } from './rules.ts';
 import { withoutSops } from './sops.ts';
 
 /** The result of reviewing one object. */
@@ -41,7 +41,14 @@ export function reviewDocument(
   const inputs = new Map<Style, Uint8Array>();
   const earlierLines: string[] = [];
   const { enforcement, failOn } = rules;
-  const asked = { object, time, enforcement, failOn, keepsFixes: frame.phase === 'check' };
+  const asked = {
+    object,
+    time,
+    enforcement,
+    failOn,
+    keepsFixes: frame.phase === 'check',
+    marksMilder: marksMilder(rules, frame.phase),
+  };
   for (const policy of rules.policies) {
     for (const style of policy.styles) {
       if (!isJudgedBy(policy, style, document)) continue;
@@ -55,7 +62,7 @@ export function reviewDocument(
       const ask = isWhole ? askOne : (whole: Uint8Array) => askOfElements(whole, askOne);
       const said = ask(input);
       for (const code of said.ran) ran.push(code);
-      const earlier = said.findings.some(({ result }) => result === 'fail') ? frame.earlier() : undefined;
+      const earlier = said.findings.some(denies) ? frame.earlier() : undefined;
       const before = earlier && inputFor(style, earlier.document, frame);
       if (earlier === undefined || before === undefined) findings.push(said.findings);
       else {
@@ -74,7 +81,7 @@ export function reviewDocument(
   const applied = isBlind ? withoutSops(document) : document;
   if (frame.phase === 'check' && document.isReadAsBefore !== true)
     findings.push(encryptedFindings(applied, object, rules.schema !== undefined));
-  const faults = rules.schema?.findingsOf(applied, object) ?? [];
+  const faults = rules.schema?.findingsOf(applied, object, time) ?? [];
   findings.push(faults.map((one) => ({ ...one, result: limitedBy(failOn, one.result, one.severity) })));
   const skipped = inputs.size === 0 ? skippedFinding(rules, frame, object) : undefined;
   if (skipped !== undefined) {

@@ -1,22 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
-import { environmentOfNamespace, type Project } from '../context/project.ts';
+import { environmentOfNamespace, needsCluster } from '../context/namespaces.ts';
+import type { Project } from '../context/project.ts';
 import { type Decision, decide } from '../decide/decision.ts';
+import { exemptUntil } from '../decide/exempt.ts';
 import type { Finding } from '../decide/finding.ts';
-import { inheritedOf } from '../decide/inherited.ts';
 import { listsOnce, passedOf, rulesOf } from '../decide/standing.ts';
+import { EngineError } from '../error.ts';
 import { type Document, distinctImages, locate, type Source } from '../manifest/index.ts';
 import { type Stand, standAt } from '../people/standing.ts';
 import type { InputFrame } from '../policy/input.ts';
 import { canonicalText } from '../record/canonical.ts';
 import { inputDigest } from '../record/inputs.ts';
 import { reduceSecret } from '../record/secret.ts';
-import { listedDigest, listSet, type ObjectSet, objectOf } from '../record/set.ts';
+import { listedDigest, listSet, type ObjectSet } from '../record/set.ts';
 import { keep } from '../replay/kept.ts';
 import type { Change, Judge, Judgement, ReviewFacts } from './change.ts';
-import { type Reviewed, reviewDocument } from './document.ts';
-import { earlierOf, oldOf, redactorFor } from './earlier.ts';
-import { codesOf, type EnvironmentRules, type JudgedEnvironment, unionOf, unmappedFinding } from './rules.ts';
+import { oldOf, redactorFor } from './earlier.ts';
+import { type ReviewedObject, reviewObject } from './object.ts';
+import {
+  codesOf,
+  type EnvironmentRules,
+  generalEnforcement,
+  type JudgedEnvironment,
+  marksMilder,
+  unionOf,
+  unmappedFinding,
+} from './rules.ts';
 import { reviewSet } from './set.ts';
 
 /** Opens the judge of one environment. The functions of this file follow the evaluation from top to bottom. */
@@ -35,18 +45,36 @@ export function openProjectJudge(
   project: Project,
   environments: ReadonlyMap<string, EnvironmentRules>,
 ): Judge {
-  const everywhere = unionOf([...environments.values()], project.digest);
+  const everywhere = unionOf([...environments.values()], project);
   return {
     review: (change, facts) => {
       const { namespace } = change;
-      const environment = environmentOfNamespace(project, namespace);
-      const rules = environment === undefined ? undefined : environments.get(environment.name);
+      const environment = environmentOf(change, project);
+      const rules = environment === undefined ? undefined : environments.get(environment);
       if (rules !== undefined) return review(rules, change, facts);
       const isReaching = namespace === undefined && project.unmapped === 'warn';
       const unmapped = unmappedFinding(namespace, project.unmapped);
-      return review(isReaching ? everywhere : unionOf([], project.digest), change, facts, unmapped);
+      return review(isReaching ? everywhere : unionOf([], project), change, facts, unmapped);
     },
   };
+}
+
+/**
+ * The name of the environment of a change; undefined if it has none.
+ * @throws {EngineError} ENVIRONMENT_UNKNOWN if only the cluster knows it and has not said so, because the namespace would pass as unmapped
+ */
+function environmentOf({ namespace, placement }: Change, project: Project): string | undefined {
+  if (!needsCluster(project, namespace)) return environmentOfNamespace(project, namespace)?.name;
+  const isKnown = (name: string | undefined): boolean =>
+    name === undefined || project.environments.some((one) => one.name === name);
+  if (placement !== undefined && isKnown(placement.environment)) return placement.environment;
+  throw new EngineError(
+    'ENVIRONMENT_UNKNOWN',
+    `the environment of namespace ${JSON.stringify(namespace)} is not known yet`,
+    {
+      hint: 'try again; namespaceSelector and namespacesFrom require serve --in-cluster or --kubeconfig FILE',
+    },
+  );
 }
 
 /** Judges one change. `unmapped` is the finding for a namespace without an environment. */
@@ -65,21 +93,13 @@ export function review(
   const at = { environment: rules.environment?.name, change, setDigest: listed?.digest ?? '', time };
   const stand = standAt(rules.standing, at);
   const withSet = reviewSet(rules, change.documents, frame, time);
+  const about = { rules, change, frame, time, stand, withSet, unmapped };
   const reviewed = change.documents.map((document, index) => {
-    const earlier = earlierOf(change, document);
-    const one = withSet(reviewDocument(rules, document, { ...frame, earlier }, time), document);
+    const one = reviewObject(document, about);
     // A held document is read from its file again on each use, so its digest is computed while its content is in memory.
     if (document.isHeld === true && change.operation !== 'DELETE') listedDigest(document);
     onProgress?.(index + 1, change.documents.length);
-    const found = [...one.findings, ...stand.ofDocument(document, () => earlier() !== undefined)];
-    if (unmapped === undefined) return { ...one, findings: place(found, document), ran: same(one.ran) };
-    // An UPDATE cannot change the namespace, so an unchanged object had the same finding before.
-    const finding = unmapped.result === 'fail' && earlier() !== undefined ? inheritedOf(unmapped) : unmapped;
-    return {
-      ...one,
-      findings: place([{ ...finding, object: objectOf(document) }, ...found], document),
-      ran: same([finding.rule, ...one.ran]),
-    };
+    return { ...one, findings: place(one.findings, document), ran: same(one.ran) };
   });
   const codes = codesOf(rules);
   return judgementOf(rules, change, {
@@ -102,7 +122,7 @@ interface Outcome {
   readonly id: string;
   /** `input.context`, as JSON text. */
   readonly context: string;
-  readonly reviewed: readonly Reviewed[];
+  readonly reviewed: readonly ReviewedObject[];
   readonly codes: readonly string[];
   readonly set: ObjectSet;
   readonly stand: Stand;
@@ -130,6 +150,8 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
     time: time.toISOString(),
   });
   const { requester, asked } = change;
+  const existing = reviewed.flatMap(({ proofs }) => proofs);
+  const endsAt = Math.min(stand.endsAt(decision.findings), exemptUntil(decision.findings));
   return {
     decision,
     set,
@@ -138,14 +160,16 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
     proved: change,
     ...(asked && { asked }),
     ...(stand.approvalRule && { approvalRule: stand.approvalRule }),
-    ...boundsOf(rules.environment, decision, { time, endsAt: stand.endsAt(decision.findings) }),
+    ...boundsOf(rules.environment, decision, { time, endsAt }),
+    ...(marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),
+    ...(existing.length > 0 && { existing }),
     ...(rules.keepsInputs && { kept: () => keep({ change, rules, decision, unmapped }) }),
   };
 }
 
 /**
  * The clusters, namespaces and latest start that the verdict of a check is limited to. An admission verdict covers only its own request.
- * @param endsAt the earliest end of the signed statements that the verdict depends on, as Unix time in milliseconds; Infinity for none
+ * @param endsAt the earliest end of the signed statements and exemptions that the verdict depends on, as Unix time in milliseconds; Infinity for none
  */
 function boundsOf(
   environment: JudgedEnvironment | undefined,

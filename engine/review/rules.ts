@@ -1,8 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
+import { type Exemption, exemptionsIn } from '../context/exemptions.ts';
 import type { Project } from '../context/project.ts';
+import type { Phase } from '../decide/decision.ts';
+import {
+  ALL_RULES,
+  type Enforce,
+  type Enforcement,
+  type Enforcements,
+  enforcementAt,
+  enforceOf,
+  strictestEnforce,
+} from '../decide/enforcement.ts';
 import { strictestLimit } from '../decide/fail_on.ts';
 import type { Finding, Severity } from '../decide/finding.ts';
-import type { Enforcement } from '../decide/findings.ts';
 import { type Standing, strictestOf } from '../people/standing.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { ObjectSchema } from '../schema/index.ts';
@@ -15,7 +25,12 @@ export interface JudgedEnvironment {
   readonly kubernetes?: string;
   /** The cluster that an allow of a check is limited to. `namespaces` limits the allow further. */
   readonly cluster?: string;
+  /** Names and patterns. Absent if the environment has none, or if the cluster can add namespaces to it. */
   readonly namespaces?: readonly string[];
+  /** The names and patterns of an environment to which the cluster can add namespaces. */
+  readonly named?: readonly string[];
+  /** The names and patterns of other environments that take namespaces away from this one. */
+  readonly elsewhere?: readonly string[];
   /** How many seconds after an allow its set may be applied for the first time. */
   readonly startWithin?: number;
 }
@@ -23,7 +38,12 @@ export interface JudgedEnvironment {
 /** The rules, people and settings of one environment. `environment` is absent if there is no Project. */
 export interface EnvironmentRules {
   readonly policies: readonly Policy[];
-  readonly enforcement: Readonly<Record<string, Enforcement>>;
+  readonly enforcement: Enforcements;
+  /** Set if an update is denied only for the findings that it adds. */
+  readonly existing?: 'warn';
+  readonly exemptions?: readonly Exemption[];
+  /** Set to repeat a decision of a version that knew neither the controllers of Kubernetes nor `wouldDeny`. */
+  readonly isJudgedAsBefore?: true;
   /** The severity from which denials of rules block. Absent: all of them block. */
   readonly failOn?: Severity;
   readonly environment?: JudgedEnvironment;
@@ -42,6 +62,14 @@ export interface EnvironmentRules {
   readonly standing?: Standing;
 }
 
+/** Whether findings get `wouldDeny`. A check has no use for it, because its reader sees the warning. */
+export const marksMilder = ({ isJudgedAsBefore }: EnvironmentRules, phase: Phase): boolean =>
+  phase !== 'check' && isJudgedAsBefore !== true;
+
+/** How strictly an environment enforces the rules that have no setting of their own. */
+export const generalEnforcement = ({ enforcement }: EnvironmentRules, time: Date): Enforcement =>
+  enforcementAt(enforceOf(enforcement, ALL_RULES), time);
+
 const codes = new WeakMap<EnvironmentRules['policies'], readonly string[]>();
 
 /** The sorted codes of all rules. The result is cached for each list of policies. */
@@ -53,41 +81,59 @@ export function codesOf({ policies }: Pick<EnvironmentRules, 'policies'>): reado
   return found;
 }
 
-const STRICTNESS = { audit: 0, warn: 1, deny: 2 } as const satisfies Record<Enforcement, number>;
-
-/** Combines the rules of several environments. Each policy occurs once, and each rule is enforced as in its strictest environment. */
-export function unionOf(environments: readonly EnvironmentRules[], projectDigest: string): EnvironmentRules {
+/**
+ * Combines the rules of several environments. Each policy occurs once, and each rule is enforced as in its strictest environment. Only
+ * exemptions that name no environment hold.
+ */
+export function unionOf(
+  environments: readonly EnvironmentRules[],
+  project: Pick<Project, 'digest' | 'exemptions'>,
+): EnvironmentRules {
   const policies = new Map(
     environments
       .flatMap((rules) => rules.policies)
       .map((policy) => [policy.reference.digest, policy] as const),
   );
-  const enforcement: Record<string, Enforcement> = {};
-  for (const code of new Set(environments.flatMap((rules) => Object.keys(rules.enforcement)))) {
-    // An environment that has a rule without its own setting enforces the rule fully.
-    const said = environments
-      .filter((rules) => hasRule(rules, code))
-      .map((rules) => rules.enforcement[code] ?? 'deny');
-    enforcement[code] = said.reduce((a, b) => (STRICTNESS[a] < STRICTNESS[b] ? b : a), 'audit');
-  }
   const {
     environment: _none,
     standing: _own,
     trustDigest: _whom,
     failOn: _limit,
+    existing: _existing,
+    exemptions: _exemptions,
     ...common
-  }: EnvironmentRules = environments[0] ?? { policies: [], enforcement };
-  const standing = strictestOf(environments.map((rules) => rules.standing));
+  }: EnvironmentRules = environments[0] ?? { policies: [], enforcement: {} };
   const failOn = strictestLimit(environments.map((rules) => rules.failOn));
+  const isLenient = environments.length > 0 && environments.every(({ existing }) => existing === 'warn');
+  const exemptions = exemptionsIn(project, undefined);
   return {
-    ...{ ...common, policies: [...policies.values()], enforcement, projectDigest, standing },
+    ...common,
+    policies: [...policies.values()],
+    enforcement: strictestOfAll(environments),
+    projectDigest: project.digest,
+    standing: strictestOf(environments.map((rules) => rules.standing)),
     ...(failOn === undefined ? {} : { failOn }),
+    ...(isLenient ? { existing: 'warn' } : {}),
+    ...(exemptions.length === 0 ? {} : { exemptions }),
   };
+}
+
+/** For each rule, the strictest enforcement among the environments that have the rule. */
+function strictestOfAll(environments: readonly EnvironmentRules[]): Enforcements {
+  const codes = environments.flatMap((rules) =>
+    Object.hasOwn(rules.enforcement, ALL_RULES) ? codesOf(rules) : Object.keys(rules.enforcement),
+  );
+  const strictest = (code: string): Enforce =>
+    strictestEnforce(
+      environments.filter((rules) => hasRule(rules, code)).map((rules) => enforceOf(rules.enforcement, code)),
+    );
+  return Object.fromEntries([...new Set(codes)].map((code) => [code, strictest(code)]));
 }
 
 const hasRule = (rules: EnvironmentRules, code: string): boolean =>
   rules.policies.some((policy) => policy.rules.some((rule) => rule.code === code));
 
+export const UNMAPPED_RULE = 'environment.unmapped';
 const UNMAPPED_RESULTS = { deny: 'fail', warn: 'warn', allow: 'skip' } as const;
 
 /** The finding for a namespace without an environment. It puts the reason into the record. */
@@ -97,7 +143,7 @@ export function unmappedFinding(
 ): Omit<Finding, 'object'> {
   const isNamespaced = namespace !== undefined;
   return {
-    rule: 'environment.unmapped',
+    rule: UNMAPPED_RULE,
     result: UNMAPPED_RESULTS[unmapped],
     message: isNamespaced
       ? `namespace ${JSON.stringify(namespace)} belongs to no environment`

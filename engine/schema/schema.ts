@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { PolicyReference } from '../decide/decision.ts';
 import { SOPS_REMEDY } from '../decide/encrypted.ts';
+import { type Enforcement, type Enforcements, enforcementAt } from '../decide/enforcement.ts';
 import type { Finding, FindingObject, FindingResult } from '../decide/finding.ts';
-import type { Enforcement } from '../decide/findings.ts';
 import type { Document } from '../manifest/index.ts';
 import { readObject } from '../record/normal.ts';
 import type { CustomKinds } from './crd/index.ts';
@@ -27,7 +27,7 @@ export interface ObjectSchema {
   /** The minor version of Kubernetes 1 whose kinds are served. */
   readonly minor: number;
   /** The schema faults of an object, without places in files. Empty for a document that is not a Kubernetes object. */
-  findingsOf(document: Document, object: FindingObject): readonly Finding[];
+  findingsOf(document: Document, object: FindingObject, time?: Date): readonly Finding[];
   /** The loaded CustomResourceDefinitions. Built-in kinds belong to the engine and are not listed. */
   readonly references: readonly PolicyReference[];
 }
@@ -40,7 +40,8 @@ export interface SchemaSettings {
   readonly customKinds?: CustomKinds;
   /** Whether an unknown custom kind gives a warning, because `customKinds` should define all of them. */
   readonly areAllDefined?: boolean;
-  readonly enforcement: Readonly<Record<string, Enforcement>>;
+  /** Only entries that name a rule of the schema count. The API server refuses such an object however mild the environment is. */
+  readonly enforcement: Enforcements;
 }
 
 /**
@@ -51,11 +52,17 @@ export function openSchema(settings: SchemaSettings): ObjectSchema {
   const { minor = KUBERNETES_MINOR, customKinds, enforcement } = settings;
   return {
     minor,
-    findingsOf: (document, object) =>
-      said(document, { ...settings, minor }).flatMap((one) => findingOf(one, object, enforcement[one.rule])),
+    findingsOf: (document, object, time = END_OF_TIME) =>
+      said(document, { ...settings, minor }).flatMap((one) => {
+        const enforce = enforcement[one.rule];
+        return findingOf(one, object, enforce && enforcementAt(enforce, time));
+      }),
     references: customKinds === undefined ? [] : [customKinds.reference],
   };
 }
+
+/** Without a time, every date of an enforcement counts as reached. */
+const END_OF_TIME = new Date(8.64e15);
 
 interface Said {
   readonly rule: SchemaRule;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the namespace of objects that name none.
+import { fitsAny } from '../../engine/context/names.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import type { Document } from '../../engine/manifest/index.ts';
 import { assumedIn, inNamespace, type ScopeSources, scopesOf } from '../../engine/record/listable.ts';
@@ -9,7 +10,7 @@ import { onlyNamespace } from './settings.ts';
 export interface Placing {
   /** The namespace that the caller names. */
   readonly namespace: string | undefined;
-  readonly environment: Pick<Environment, 'namespaces'> | undefined;
+  readonly environment: Pick<Environment, 'namespaces' | 'namespaceSelector' | 'namespacesFrom'> | undefined;
   /** Whether the objects are recorded or approved. Each of them then needs its final name and namespace. */
   readonly isSigned: boolean;
   readonly scopes: ScopeSources;
@@ -31,4 +32,4 @@ const DEFAULT = 'default';
  * for an environment that has other namespaces.
  */
 const mayAssume = (environment: Placing['environment']): boolean =>
-  environment?.namespaces === undefined || environment.namespaces.includes(DEFAULT);
+  environment?.namespaces === undefined || fitsAny(environment.namespaces, DEFAULT);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What charts are rendered with: settings of the caller, and those of the environment.
+import { exactNamespaces } from '../../engine/context/namespaces.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { EngineError } from '../../engine/index.ts';
 import type { ChartSource, Renderer, ValueStep } from '../../engine/render/index.ts';
@@ -9,7 +10,12 @@ import { readSource } from '../files/read.ts';
 
 /** The part of an environment that rendering depends on. */
 export type RenderedFor = Pick<Environment, 'name'> &
-  Partial<Pick<Environment, 'namespaces' | 'values' | 'kubernetes' | 'apiVersions'>>;
+  Partial<
+    Pick<
+      Environment,
+      'namespaces' | 'namespaceSelector' | 'namespacesFrom' | 'values' | 'kubernetes' | 'apiVersions'
+    >
+  >;
 
 /** The Kubernetes version and the API versions that a chart sees. */
 export interface Cluster {
@@ -57,8 +63,8 @@ export const chartJob = (
 });
 
 /** The namespace of objects that name none, if the environment has exactly one. */
-export function onlyNamespace(environment: Pick<RenderedFor, 'namespaces'> | undefined): string | undefined {
-  const [only, second] = environment?.namespaces ?? [];
+export function onlyNamespace(environment: Omit<RenderedFor, 'name'> | undefined): string | undefined {
+  const [only, second] = exactNamespaces(environment ?? {}) ?? [];
   return second === undefined ? only : undefined;
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { isAbsolute, relative } from 'node:path';
-import { type Environment, startSeconds } from '../../engine/context/project.ts';
 import { EngineError } from '../../engine/index.ts';
 import {
   type DataRead,
@@ -14,7 +13,7 @@ import {
   refuseUnmatched,
   unprovidedData,
 } from '../../engine/policy/index.ts';
-import type { EnvironmentRules, JudgedEnvironment } from '../../engine/review/index.ts';
+import type { EnvironmentRules } from '../../engine/review/index.ts';
 import { SCHEMA_RULES } from '../../engine/schema/index.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { openRegoToolchain, type RegoToolchain } from '../../engine/toolchain/rego.ts';
@@ -25,6 +24,7 @@ import type { BundlePolicies } from './bundles.ts';
 import { loadFolders } from './folders/index.ts';
 import { loadPacks, type PackChoice } from './packs.ts';
 import type { Extra, PolicyRequest, Said, Tools } from './request.ts';
+import { settingsOf } from './settings.ts';
 
 /** Rules that every check includes, even without policies. */
 const BUILT_IN: ReadonlySet<string> = new Set(SCHEMA_RULES);
@@ -94,9 +94,7 @@ async function loadAll(request: PolicyRequest, tools: Tools): Promise<Prepared> 
   ]);
   const rules: EnvironmentRules = {
     policies,
-    enforcement: environment?.rules ?? {},
-    ...(environment?.failOn === undefined ? {} : { failOn: environment.failOn }),
-    ...(environment === undefined ? {} : { environment: judgedEnvironment(environment) }),
+    ...settingsOf(request, tools),
     ...(project === undefined ? {} : { projectDigest: project.digest }),
     ...(project === undefined || project.inputs === 'none' ? {} : { keepsInputs: true }),
     ...(request.strictErrors || project?.strictErrors === true ? { strictErrors: true } : {}),
@@ -133,15 +131,6 @@ function unprovidedText({ file, line, reference }: DataRead): string {
       : `write ${reference} in the rule itself`;
   return `${place}: rules may read ${JSON.stringify(reference)}, but their input is the object itself: ${way}`;
 }
-
-const judgedEnvironment = (environment: Environment): JudgedEnvironment => ({
-  name: environment.name,
-  tier: environment.tier,
-  ...(environment.kubernetes === undefined ? {} : { kubernetes: environment.kubernetes }),
-  ...(environment.cluster === undefined ? {} : { cluster: environment.cluster }),
-  ...(environment.namespaces === undefined ? {} : { namespaces: environment.namespaces }),
-  startWithin: startSeconds(environment),
-});
 
 /** Loads bundles. Their code is imported only if a bundle is named, so that checks with plain folders start faster. */
 async function bundlesOf(

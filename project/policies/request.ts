@@ -29,6 +29,8 @@ export interface PolicyRequest extends StatedPolicies {
   readonly environment?: Environment;
   /** Whether the newest version of the default pack judges, if neither an environment nor `--policy` is given. */
   readonly takesNewest?: boolean;
+  /** Makes every rule warn instead of deny. It has no effect in an environment, whose Project decides that. */
+  readonly onlyWarns?: boolean;
   /** The cache for compiled policies. Absent if the command signs something. */
   readonly cache?: PolicyCache;
   readonly bundles: BundleSettings;

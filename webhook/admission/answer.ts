@@ -124,8 +124,8 @@ function warningsOf(decision: Decision): { readonly warnings?: readonly string[]
 }
 
 /** Explains in a warning why a finding does not block. Users of a break-glass waiver see what it lets through. */
-function noteOf({ result, inherited, waiver }: Finding): string {
-  if (result === 'fail') return ' (would be denied)';
+function noteOf({ result, inherited, waiver, wouldDeny }: Finding): string {
+  if (result === 'fail' || wouldDeny === true) return ' (would be denied)';
   if (waiver !== undefined) return ' (break-glass)';
   return inherited === true ? ' (as it was)' : '';
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { Change, Decision, Judge, Judgement } from '../../engine/index.ts';
+import { type Lineage, makerOf, typeOf } from '../../engine/cluster/index.ts';
+import { denies } from '../../engine/decide/finding.ts';
+import type { Change, Decision, Finding, Judge, Judgement, Placement } from '../../engine/index.ts';
 import { type EngineIdentity, statementFor } from '../../engine/review/conclude.ts';
 import { type Answer, answerDecision } from './answer.ts';
 import { isHeartbeat } from './heartbeat.ts';
@@ -14,6 +16,10 @@ export interface JudgingFacts {
   readonly claims?: NonNullable<Change['claims']>;
   /** SHA-256 (hex) of the trust settings that the claims were verified against. */
   readonly trustDigest?: string;
+  /** The environment of the namespace, if the cluster decides it. */
+  readonly placement?: Placement;
+  /** The stored owner and predecessor of an object that a controller creates. */
+  readonly lineage?: Lineage;
 }
 
 /** A review without the change to judge. */
@@ -29,7 +35,11 @@ export interface Judged {
     readonly findings: number;
     /** The reason for an allow that the rules alone would not give, such as a break-glass waiver. */
     readonly basis?: Decision['basis'];
+    /** The codes of the rules that deny, that would deny if enforced, and whose findings existed before. Absent without findings. */
+    readonly rules?: { readonly [what in 'denied' | 'wouldDeny' | 'existing']: readonly string[] };
   };
+  /** Set if a controller of Kubernetes creates an object that breaks a rule: its `apiVersion/kind`. Its owner may prove the fault old. */
+  readonly madeByController?: string;
   readonly answer: Answer;
   /** The statement to sign and record before the answer is sent. Absent for a dry run, which must leave no record, and for a heartbeat. */
   readonly statement?: string;
@@ -84,7 +94,9 @@ export function judgedOf(
       id: decision.id,
       findings: decision.findings.length,
       ...(decision.basis === undefined ? {} : { basis: decision.basis }),
+      ...(decision.findings.length === 0 ? {} : { rules: rulesOf(decision) }),
     },
+    ...madeByController(change, decision),
     answer: answerDecision(decision),
     ...(review.dryRun
       ? {}
@@ -92,6 +104,26 @@ export function judgedOf(
         ? { isHeartbeat: true }
         : concluded(judgement, engine)),
   };
+}
+
+function rulesOf({ findings }: Decision): NonNullable<Judged['decision']['rules']> {
+  const codes = (isMeant: (finding: Finding) => boolean): readonly string[] => [
+    ...new Set(findings.filter(isMeant).map(({ rule }) => rule)),
+  ];
+  return {
+    denied: codes(({ result }) => result === 'fail'),
+    wouldDeny: codes(({ wouldDeny }) => wouldDeny === true),
+    existing: codes(({ inherited }) => inherited === true),
+  };
+}
+
+function madeByController(
+  { operation, documents, requester }: Change,
+  { verdict, findings }: Decision,
+): Pick<Judged, 'madeByController'> {
+  if (operation !== 'CREATE' || verdict === 'error' || !findings.some(denies)) return {};
+  const made = documents.find(({ value }) => makerOf(value, requester?.username) !== undefined);
+  return made === undefined ? {} : { madeByController: typeOf(made.value) };
 }
 
 /** Whether an allow rests on nothing but rules that found nothing. */

@@ -17,13 +17,11 @@ export interface ThreadData {
 }
 
 /** One admission to judge. `time` is Unix time in milliseconds, `decision` is the id for its Decision. */
-export interface JudgeRequest {
+export interface JudgeRequest extends Omit<JudgingFacts, 'time' | 'id'> {
   readonly ticket: number;
   readonly body: Uint8Array;
   readonly time: number;
   readonly decision: string;
-  readonly claims?: NonNullable<JudgingFacts['claims']>;
-  readonly trustDigest?: string;
 }
 
 /** A message to the thread: either the parts of a new judge, or admissions to judge. */

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { isUtf8 } from 'node:buffer';
+import { textAt } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import { type OwnerReference, ownerOf } from '../../engine/cluster/index.ts';
 import type { Change, Operation } from '../../engine/index.ts';
 import { WebhookError } from '../error.ts';
 import { type Member, scanMembers } from './scan.ts';
@@ -22,6 +24,14 @@ export interface Review {
   readonly name: string;
   /** A dry run must leave nothing behind (sideEffects: NoneOnDryRun). */
   readonly dryRun: boolean;
+  /** `userInfo.username`. */
+  readonly username?: string;
+  /** The version of the kind, such as `v1`. */
+  readonly version?: string;
+  /** The uid of the stored object on UPDATE. */
+  readonly objectUid?: string;
+  /** The controller that the object names as its owner. */
+  readonly owner?: OwnerReference;
   readonly change: Change;
 }
 
@@ -78,6 +88,8 @@ function reviewOf(request: JsonObject, body: Buffer, spans: readonly Member[]): 
   const document = documentOf(request, operation, body, spans);
   const username = usernameOf(request);
   const old = operation === 'UPDATE' ? partOf('oldObject', request, body, spans) : undefined;
+  const owner = ownerOf(document.value);
+  const [version, objectUid] = [textAt(kind, 'version'), textAt(old?.value, 'metadata', 'uid')];
   let rest: Buffer | undefined;
   return {
     uid,
@@ -88,6 +100,10 @@ function reviewOf(request: JsonObject, body: Buffer, spans: readonly Member[]): 
     dryRun: booleanAt(request, 'dryRun') ?? false,
     ...(subResource ? { subResource } : {}),
     ...(namespace ? { namespace } : {}),
+    ...(username ? { username } : {}),
+    ...(version === undefined ? {} : { version }),
+    ...(objectUid === undefined ? {} : { objectUid }),
+    ...(owner === undefined ? {} : { owner }),
     change: {
       phase: 'admission',
       operation,

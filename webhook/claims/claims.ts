@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { attestedImages } from '../../engine/claims/attested.ts';
-import type { Change } from '../../engine/index.ts';
+import type { Change, Placement } from '../../engine/index.ts';
 import { parseReview } from '../admission/review.ts';
 import { WebhookError } from '../error.ts';
 import type { Asking, Known, Prepared } from './prepared.ts';
@@ -20,7 +20,7 @@ export interface AdmissionClaims {
    * Returns the claims about the images of an admission; undefined if its environment requires no attestations. Rejects with {WebhookError}
    * REQUEST_* | CLAIMS_PENDING (the attestations are still being fetched) | CLAIMS_UNAVAILABLE
    */
-  about(body: Buffer): Promise<Proved | undefined>;
+  about(body: Buffer, placement?: Placement): Promise<Proved | undefined>;
   /** Replaces the requirements; undefined if no environment requires attestations. */
   use(askedOf: AskedOf | undefined): void;
 }
@@ -64,11 +64,11 @@ export function openClaims(prepared: Prepared, now: () => Date, waitMs: number =
     use: (askedOf) => {
       asked = askedOf;
     },
-    async about(body) {
+    async about(body, placement) {
       // Parse the body here only if attestations are required, because judging parses it again.
       if (asked === undefined) return undefined;
       const { change } = parseReview(body);
-      const stated = asked(change.namespace);
+      const stated = asked(change.namespace, placement);
       if (stated === undefined) return undefined;
       const scope = scopes.get(stated) ?? claimScope(stated);
       scopes.set(stated, scope);

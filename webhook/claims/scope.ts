@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
 import type { ProverParts } from '../../attest/image/index.ts';
+import type { Placement } from '../../engine/index.ts';
 
 /** The attestations that one environment requires for images. */
 export interface AskedClaims {
@@ -22,7 +23,7 @@ export interface ClaimScope extends AskedClaims {
  * Returns the requirements for a namespace, or for objects without one. Always returns the same object for the same environment. Undefined
  * if no attestations are required.
  */
-export type AskedOf = (namespace: string | undefined) => AskedClaims | undefined;
+export type AskedOf = (namespace: string | undefined, placement?: Placement) => AskedClaims | undefined;
 
 /** Adds the key to requirements. Equal requirements have equal keys, so the cache survives a reload that changes nothing. */
 export function claimScope(scope: AskedClaims): ClaimScope {

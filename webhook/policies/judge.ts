@@ -32,6 +32,8 @@ export interface JudgeSettings {
   readonly hasProject: boolean;
   /** The environment that judges every request. Undefined: the namespace of a request decides. */
   readonly environment: string | undefined;
+  /** Whether every rule only warns. Only a server without a Project can have this. */
+  readonly onlyWarns?: boolean;
   /** The Project without the environments of other clusters. */
   readonly inCluster: (found: Found | undefined) => Found | undefined;
   readonly policies: (reader: YamlReader) => StatedPolicies;
@@ -86,6 +88,12 @@ async function loadJudge(load: Load): Promise<LoadedJudge> {
       : { reread: (before) => reread(before, { found, now, readings }) };
   if (project === undefined && name !== undefined)
     throw new UsageError('--env requires a Project, but there is none', 'name one with --project FILE');
+  if (project !== undefined && settings.onlyWarns === true)
+    throw new UsageError(
+      '--warn is for a server without a Project, and a flag must not weaken a Project',
+      'set "enforce: warn" in the environments of the Project instead',
+    );
+  if (settings.onlyWarns === true) load.notes.push('--warn: rules only warn, and deny nothing');
   if (project !== undefined) load.notes.push(scopeOf(project, settings));
   if (project === undefined || name !== undefined) {
     const of = project === undefined || name === undefined ? {} : { project, environment: name };
@@ -118,7 +126,10 @@ async function loadJudge(load: Load): Promise<LoadedJudge> {
     asked:
       asked.size === 0
         ? undefined
-        : (namespace) => asked.get(environmentOfNamespace(project, namespace)?.name ?? ''),
+        : (namespace, placement) =>
+            asked.get(
+              (placement ? placement.environment : environmentOfNamespace(project, namespace)?.name) ?? '',
+            ),
     ...signed,
     ...(found === undefined ? {} : checking(() => checksOf(found, ruleSets, asked), roots)),
   };
@@ -177,8 +188,13 @@ function scopeOf(project: Project, { projectFile, environment: name }: JudgeSett
   const file = projectFile ?? PROJECT_FILE;
   if (name !== undefined)
     return `Project ${JSON.stringify(file)}: environment ${JSON.stringify(name)} judges every request`;
-  const environments = project.environments.map(({ name: environment, namespaces = [], clusterScoped }) => {
-    const objects = [...namespaces, ...(clusterScoped ? ['cluster-scoped objects'] : [])];
+  const environments = project.environments.map(({ name: environment, namespaces = [], ...more }) => {
+    const objects = [
+      ...namespaces,
+      ...(more.namespaceSelector ? ['namespaces by label'] : []),
+      ...(more.namespacesFrom ? ['namespaces from a list'] : []),
+      ...(more.clusterScoped ? ['cluster-scoped objects'] : []),
+    ];
     return `${JSON.stringify(environment)} (${objects.length === 0 ? 'nothing' : objects.join(', ')})`;
   });
   return `Project ${JSON.stringify(file)}: environments ${environments.join(', ') || 'none'}; unmapped: ${project.unmapped}`;
@@ -194,6 +210,7 @@ async function rulesFor(load: Load, of: { project?: Project; environment?: strin
       ...(of.project === undefined ? {} : { project: of.project }),
       ...(environment === undefined ? {} : { environment }),
       ...load.settings.policies(load.reader),
+      onlyWarns: load.settings.onlyWarns === true,
       bundles: load.bundles,
       builtins: load.settings.builtins,
     },

@@ -2,13 +2,9 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { verdictOf } from '../../../engine/decide/decision.ts';
+import type { Enforcement } from '../../../engine/decide/enforcement.ts';
 import type { Finding } from '../../../engine/decide/finding.ts';
-import {
-  type Enforcement,
-  errorFinding,
-  failureFinding,
-  findingsOf,
-} from '../../../engine/decide/findings.ts';
+import { errorFinding, failureFinding, findingsOf } from '../../../engine/decide/findings.ts';
 import { EngineError } from '../../../engine/error.ts';
 import type { Effect, Entry, Rule } from '../../../engine/policy/rule.ts';
 import { readValue } from '../../../engine/rego/value.ts';

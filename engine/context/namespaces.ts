@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the environment of a namespace. The order is: exact name, the longest pattern, a list or a label selector, the pattern `*`.
+// Names come first, because anybody who may label a namespace could otherwise choose its rules.
+import { fitsName, isPattern, rankOf } from './names.ts';
+import type { Environment, LabelSelector } from './sections.ts';
+
+type Environments = { readonly environments: readonly Environment[] };
+export type Labels = Readonly<Record<string, string>>;
+
+const EVERY = '*';
+
+/** Whether the cluster decides about some namespaces of the environment, by their labels or by a list. */
+export const asksCluster = ({
+  namespaceSelector,
+  namespacesFrom,
+}: Pick<Environment, 'namespaceSelector' | 'namespacesFrom'>): boolean =>
+  namespaceSelector !== undefined || namespacesFrom !== undefined;
+
+/** The namespaces of an environment, if the Project lists all of them by exact name. */
+export const exactNamespaces = (
+  environment: Pick<Environment, 'namespaces' | 'namespaceSelector' | 'namespacesFrom'>,
+): readonly string[] | undefined =>
+  asksCluster(environment) || environment.namespaces?.some(isPattern) ? undefined : environment.namespaces;
+
+/** The environment whose name or pattern fits a namespace best, with that name or pattern. */
+function bestFit({ environments }: Environments, namespace: string) {
+  let best: { readonly environment: Environment; readonly pattern: string } | undefined;
+  for (const environment of environments)
+    for (const pattern of environment.namespaces ?? [])
+      if (fitsName(pattern, namespace) && (best === undefined || rankOf(pattern) > rankOf(best.pattern)))
+        best = { environment, pattern };
+  return best;
+}
+
+/** The environment of a namespace by its name alone, if any. Without a namespace it is the environment for cluster-scoped objects. */
+export const environmentOfNamespace = (
+  project: Environments,
+  namespace: string | undefined,
+): Environment | undefined =>
+  namespace === undefined
+    ? project.environments.find(({ clusterScoped }) => clusterScoped === true)
+    : bestFit(project, namespace)?.environment;
+
+/** Whether the name of a namespace is not enough to find its environment. */
+export const needsCluster = (project: Environments, namespace: string | undefined): boolean =>
+  namespace !== undefined &&
+  project.environments.some(asksCluster) &&
+  (bestFit(project, namespace)?.pattern ?? EVERY) === EVERY;
+
+/** A namespace as its cluster knows it. */
+export interface KnownNamespace {
+  readonly name: string;
+  readonly labels: Labels;
+  /** The names of the environments whose list contains the namespace. */
+  readonly listedBy: readonly string[];
+}
+
+/** The environments of a namespace. With several, the cluster contradicts itself, and the caller must refuse. */
+export function environmentsOf(
+  project: Environments,
+  { name, labels, listedBy }: KnownNamespace,
+): readonly Environment[] {
+  const byName = [environmentOfNamespace(project, name) ?? []].flat();
+  if (!needsCluster(project, name)) return byName;
+  const listed = project.environments.filter((one) => listedBy.includes(one.name));
+  const selected = project.environments.filter(
+    ({ namespaceSelector }) => namespaceSelector !== undefined && selects(namespaceSelector, labels),
+  );
+  return [listed, selected].find((found) => found.length > 0) ?? byName;
+}
+
+/** @see https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors */
+function selects({ matchLabels = {}, matchExpressions = [] }: LabelSelector, labels: Labels): boolean {
+  const labelAt = (key: string): string | undefined => (Object.hasOwn(labels, key) ? labels[key] : undefined);
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labelAt(key) === value) &&
+    matchExpressions.every(({ key, operator, values }) => {
+      const value = labelAt(key);
+      const isAmong = value !== undefined && (values === undefined || values.includes(value));
+      return operator === 'In' || operator === 'Exists' ? isAmong : !isAmong;
+    })
+  );
+}
+
+/** The label keys that the selectors of a Project read, sorted. */
+export function selectorKeys({ environments }: Environments): readonly string[] {
+  const keys = environments.flatMap(
+    ({ namespaceSelector: { matchLabels = {}, matchExpressions = [] } = {} }) => [
+      ...Object.keys(matchLabels),
+      ...matchExpressions.map(({ key }) => key),
+    ],
+  );
+  return [...new Set(keys)].sort();
+}
+
+/** The names and patterns with which other environments take namespaces away from the patterns, list or selector of this one. */
+export function takenFrom(environment: Environment, { environments }: Environments): readonly string[] {
+  const { name, cluster, namespaces = [] } = environment;
+  const isTaken = (other: string): boolean =>
+    namespaces.some((own) => fitsName(own, other)) || (asksCluster(environment) && other !== EVERY);
+  return environments
+    .filter((other) => other.name !== name && (!cluster || !other.cluster || other.cluster === cluster))
+    .flatMap((other) => other.namespaces ?? [])
+    .filter(isTaken);
+}
+
+/** Finds expressions of selectors whose `values` do not fit their operator. Kubernetes refuses them too. */
+export const selectorFaults = ({
+  environments = [],
+}: Partial<Environments>): readonly { readonly message: string; readonly pointer: string }[] =>
+  environments.flatMap(({ namespaceSelector }, index) =>
+    (namespaceSelector?.matchExpressions ?? []).flatMap(({ operator, values }, at) => {
+      const takesValues = operator === 'In' || operator === 'NotIn';
+      if (takesValues === (values !== undefined)) return [];
+      const message = `the operator ${operator} ${takesValues ? 'requires' : 'takes no'} values`;
+      return [{ message, pointer: `/environments/${index}/namespaceSelector/matchExpressions/${at}` }];
+    }),
+  );

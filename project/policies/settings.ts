@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the settings of an environment into the form in which the judge takes them.
+import { exemptionsIn } from '../../engine/context/exemptions.ts';
+import { asksCluster, takenFrom } from '../../engine/context/namespaces.ts';
+import { type Environment, type Project, startSeconds } from '../../engine/context/project.ts';
+import { ALL_RULES, type Enforcements, strictestEnforce } from '../../engine/decide/enforcement.ts';
+import { readPack } from '../../engine/policy/index.ts';
+import type { EnvironmentRules, JudgedEnvironment } from '../../engine/review/index.ts';
+import type { PolicyRequest, Tools } from './request.ts';
+
+type Settings = Pick<EnvironmentRules, 'enforcement' | 'failOn' | 'environment' | 'existing' | 'exemptions'>;
+type PackTools = Pick<Tools, 'installation' | 'reader'>;
+
+/** How strictly the rules of a request are applied, and in which environment. */
+export function settingsOf({ environment, project, onlyWarns }: PolicyRequest, tools: PackTools): Settings {
+  if (environment === undefined) return { enforcement: onlyWarns === true ? { [ALL_RULES]: 'warn' } : {} };
+  const exemptions = exemptionsIn(project ?? {}, environment.name);
+  return {
+    enforcement: enforcementsOf(environment, tools),
+    ...(environment.failOn === undefined ? {} : { failOn: environment.failOn }),
+    environment: judgedEnvironment(environment, project),
+    ...(environment.existing === 'warn' ? { existing: 'warn' } : {}),
+    ...(exemptions.length === 0 ? {} : { exemptions }),
+  };
+}
+
+/**
+ * The enforcement of each rule in an environment. `rules` overrides a pack, and a pack overrides the environment. A rule of several packs
+ * is enforced as in the strictest of them.
+ */
+export function enforcementsOf(environment: Environment, { installation, reader }: PackTools): Enforcements {
+  const { enforce, packs = [], rules = {} } = environment;
+  const general = enforce === undefined ? {} : { [ALL_RULES]: enforce };
+  if (packs.every((pack) => pack.enforce === undefined)) return { ...general, ...rules };
+  const stated = packs.flatMap((pack) =>
+    readPack(installation.policies, pack, reader).rules.map((code) => ({
+      code,
+      enforce: pack.enforce ?? enforce ?? 'deny',
+    })),
+  );
+  const ofPacks = [...Map.groupBy(stated, ({ code }) => code)].map(([code, all]) => [
+    code,
+    strictestEnforce(all.map((one) => one.enforce)),
+  ]);
+  return { ...general, ...Object.fromEntries(ofPacks), ...rules };
+}
+
+function judgedEnvironment(environment: Environment, project: Project | undefined): JudgedEnvironment {
+  const { name, tier, kubernetes, cluster, namespaces } = environment;
+  const elsewhere = project === undefined ? [] : takenFrom(environment, project);
+  return {
+    name,
+    tier,
+    ...(kubernetes === undefined ? {} : { kubernetes }),
+    ...(cluster === undefined ? {} : { cluster }),
+    ...(namespaces === undefined ? {} : asksCluster(environment) ? { named: namespaces } : { namespaces }),
+    ...(elsewhere.length === 0 ? {} : { elsewhere }),
+    startWithin: startSeconds(environment),
+  };
+}
