@@ -10,6 +10,7 @@ import type { LedgerPlace } from '../project/ledger/place.ts';
 import { uuidv7 } from '../project/uuid.ts';
 import { openDirectJudge } from './admission/direct.ts';
 import { openThreads } from './admission/threads.ts';
+import { type AuditSettings, openAudit } from './audit/index.ts';
 import { ensureCertificate } from './certificate.ts';
 import { openChecking } from './checking/index.ts';
 import { openChecks } from './checking/service.ts';
@@ -49,6 +50,8 @@ export interface WebhookSettings extends Pick<ServerOptions, 'host' | 'port' | '
   readonly publishing: Publishing | undefined;
   /** The cluster of the server. Absent if the server never calls the API server. */
   readonly connection?: Connection | undefined;
+  /** The audits in the background. They require a connection. */
+  readonly audit?: AuditSettings | undefined;
   readonly system: Host & Teller;
   readonly reports: LoadingReports;
   /** Runs the first load of the policies, so that the caller can show its progress. */
@@ -97,10 +100,8 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const readers = settings.readers ? openReaders(settings.readers, engine) : undefined;
   const proving = openProving(now);
   const checks = openChecks(ledger, openChecking({ toolchain: installation.toolchain, engine }));
-  const claims = openClaims(
-    openPrepared(proving, () => performance.now()),
-    now,
-  );
+  const prepared = openPrepared(proving, () => performance.now());
+  const claims = openClaims(prepared, now);
   const keeper = openKeeper(state);
   const gauges = openGauges();
   const placing = openPlacing(connection, log);
@@ -112,6 +113,10 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     () => Promise.all([threads.close(), proving.close(), checks.close(), placing.close(), lineages?.close()]),
     () => keeper.close(),
   );
+  const audit =
+    settings.audit &&
+    connection &&
+    openAudit(settings.audit, { connection, toolchain: installation.toolchain, prepared, gauges, log, now });
   const use: Loading['use'] = async (parts, asked, sets) => {
     const mapped = 'project' in parts ? parts.project : undefined;
     placing.refuseUnreachable(mapped);
@@ -120,6 +125,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     placing.use(mapped);
     claims.use(asked);
     checks.use(sets);
+    audit?.use(parts, asked);
     readers?.use(parts);
     // This comes last. If it fails, the threads judge everything, with the trust settings that belong to their policies.
     direct.use(parts);
@@ -178,6 +184,8 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     warming.stop();
     await server.stop();
   });
+  audit?.start();
+  closing.unshift(async () => audit?.stop());
   if (settings.publishing !== undefined) {
     const published = startPublishing(ledger, settings.publishing, log);
     closing.push(() => published.stop());

@@ -212,7 +212,6 @@ function harmless(log: Log): Log {
 
 /** Counts the records that an admission appends. */
 function counted(admission: Admission, metrics: Metrics): Admission {
-  const { judge, claims, now, newId } = admission;
   const record: Admission['record'] = async (statement, kept) => {
     try {
       const recorded = await admission.record(statement, kept);
@@ -223,5 +222,5 @@ function counted(admission: Admission, metrics: Metrics): Admission {
       throw error;
     }
   };
-  return { judge, record, now, newId, ...(claims === undefined ? {} : { claims }) };
+  return { ...admission, record };
 }

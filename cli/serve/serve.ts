@@ -23,6 +23,7 @@ import { hostOf, type Io, logOf } from '../io.ts';
 import { ledgerPlace } from '../ledger/place.ts';
 import { withProgress } from '../output/progress.ts';
 import { openKey } from '../sign/key.ts';
+import { AUDIT_FLAGS, auditOf } from './audit.ts';
 import { CONNECTION_FLAGS, connectionOf, DEFAULT_NAMESPACE } from './cluster.ts';
 import {
   DEFAULT_LISTEN,
@@ -114,6 +115,7 @@ export const serve: Verb = {
       help: 'namespace that this server runs in, which the webhook leaves out (default countersign; with --url none)',
     },
     ...CONNECTION_FLAGS,
+    ...AUDIT_FLAGS,
     ...POSTGRES_FLAG,
     ...PUBLISH_FLAGS,
     ...VERSION_FLAGS,
@@ -208,6 +210,7 @@ async function startAndWait(args: Args, { ledger, publishing, found }: Place, io
     readers: readersOf(args, io),
     refreshMs: refreshOf(args),
     publishing,
+    audit: auditOf(args),
     connection: await connectionOf(args, io),
     system,
     reports: reportsOf(io),

@@ -19,7 +19,9 @@ export async function send(
   sent?: string,
 ): Promise<Answer> {
   const late = AbortSignal.timeout(Math.max(1, Math.ceil(withinMs)));
-  const headers = { accept: 'application/json', ...options.headers };
+  // Node sends no length for a DELETE by itself. The server would read the body as the start of the next request.
+  const length = sent === undefined ? {} : { 'content-length': Buffer.byteLength(sent) };
+  const headers = { accept: 'application/json', ...length, ...options.headers };
   try {
     const response = await responseTo(url, { ...options, headers, signal: late }, { sent });
     const body = await bodyOf(response, url);
