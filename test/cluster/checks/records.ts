@@ -40,7 +40,8 @@ export async function readRecords(state: string): Promise<RecordRead[]> {
   }
 }
 
-function readRecord(json: string): RecordRead {
+/** Reads one record from its bundle as JSON. */
+export function readRecord(json: string): RecordRead {
   const payload = String(field(JSON.parse(json), 'dsseEnvelope', 'payload'));
   const predicate = field(JSON.parse(Buffer.from(payload, 'base64').toString()), 'predicate');
   const entries = field(predicate, 'set', 'objects');
