@@ -26,6 +26,8 @@ export interface WholeClusterOptions {
   readonly people?: readonly string[];
   /** How long a node may be silent before it counts as lost. The default is 10; Kubernetes' own is 50. */
   readonly nodeGraceSeconds?: number;
+  /** Further flags of kube-apiserver. A flag that is given twice has its last value. */
+  readonly flags?: readonly string[];
 }
 
 const CONTROLLER_MANAGER = 'system:kube-controller-manager';
@@ -38,7 +40,7 @@ const ALONE = ['--leader-elect=false', '--secure-port=0', '--kube-api-qps=200', 
 export async function startWholeCluster(
   programs: ClusterPrograms,
   directory: string,
-  { people = ['alice', 'bob'], nodeGraceSeconds = 10 }: WholeClusterOptions = {},
+  { people = ['alice', 'bob'], nodeGraceSeconds = 10, flags = [] }: WholeClusterOptions = {},
 ): Promise<WholeCluster> {
   const masters = ['kwok', ...people];
   const tokens = new Map(
@@ -50,7 +52,11 @@ export async function startWholeCluster(
       ([user, token]) => `${token},${user},${user}${masters.includes(user) ? ',system:masters' : ''}`,
     ),
     // Pods leave a lost node after one second instead of five minutes.
-    flags: ['--default-not-ready-toleration-seconds=1', '--default-unreachable-toleration-seconds=1'],
+    flags: [
+      '--default-not-ready-toleration-seconds=1',
+      '--default-unreachable-toleration-seconds=1',
+      ...flags,
+    ],
   });
   const person = (user: string): Access => {
     const token = tokens.get(user);
@@ -60,11 +66,11 @@ export async function startWholeCluster(
       kubeconfig: join(directory, `${user.replaceAll(':', '-')}.kubeconfig`),
     });
   };
-  const startAs = (user: string, name: string, program: string, flags: readonly string[]): Running =>
+  const startAs = (user: string, name: string, program: string, more: readonly string[]): Running =>
     start({
       name,
       program,
-      args: [`--kubeconfig=${person(user).kubeconfig}`, ...flags],
+      args: [`--kubeconfig=${person(user).kubeconfig}`, ...more],
       log: join(directory, `${name}.log`),
       env: { KWOK_WORKDIR: directory },
     });
