@@ -14,7 +14,7 @@ export const projectText = (guesses: readonly Guess[], packVersion: number): str
     ...guesses.flatMap((one, index) =>
       environmentLines(one, one.cluster !== undefined || index === 0, packVersion),
     ),
-    '# what the webhook does with objects that belong to no environment; deny is safer once all namespaces are listed above',
+    '# warn: the webhook blocks no namespace that is missing above, and judges nothing there; deny is safer once all are listed',
     'unmapped: warn',
     'ledger:',
     `  directory: ${STATE}`,
@@ -31,16 +31,24 @@ function environmentLines(guess: Guess, isClusterScoped: boolean, packVersion: n
       ? []
       : [
           '    # environments with the same namespaces must be in different clusters; the name is a guess',
+          '    # serve and audit then require --cluster NAME',
           `    cluster: ${scalar(cluster)}`,
         ]),
     `    # ${originOfNamespaces(guess)}`,
+    ...(namespaces.includes('kube-system')
+      ? ['    # check judges kube-system, but the webhook never does, so that a cluster can recover']
+      : []),
     `    namespaces: ${flow(namespaces)}`,
     ...(isClusterScoped
       ? [
-          '    # and the objects without a namespace: ClusterRole, CustomResourceDefinition, …',
+          '    # and the objects without a namespace: ClusterRole, CustomResourceDefinition, …; the webhook judges those of the whole cluster',
           '    clusterScoped: true',
         ]
       : []),
+    '    # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted',
+    '    existing: warn',
+    '    # before you switch the webhook on, let the rules only warn (also in check); countersign rollout shows what they would deny',
+    '    # enforce: warn',
     '    # findings of high and critical severity block, all others warn',
     '    failOn: high',
     '    # faults that existed before only warn with: countersign check --against COMMIT',
@@ -58,6 +66,7 @@ const packLines = ({ registries }: Guess, packVersion: number): readonly string[
   `        version: ${packVersion}`,
   '        parameters:',
   `          # ${registries.length === 0 ? 'no image was found, so enter your own; ' : ''}the registries that images may come from: host, or host/path`,
+  '          # for the webhook, add those of injected sidecars and of images that operators start',
   '          images.registry:',
   `            registries: ${flow(registries.length === 0 ? [DEFAULT_REGISTRY] : registries)}`,
 ];

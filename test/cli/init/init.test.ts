@@ -32,7 +32,7 @@ async function environments(): Promise<string> {
   expect({ exit, err }).toEqual({ exit: 0, err: '' });
   return read('countersign.yaml')
     .replace(/^[\s\S]*environments:\n/, '')
-    .replace(/# what the webhook[\s\S]*$/, '');
+    .replace(/# warn: the webhook blocks[\s\S]*$/, '');
 }
 
 const pod = (image: string, namespace?: string): string =>
@@ -49,8 +49,12 @@ const OVERLAYS = `  # from overlays/production
     tier: production
     # the namespaces that the manifests name
     namespaces: [acme, api, redis]
-    # and the objects without a namespace: ClusterRole, CustomResourceDefinition, …
+    # and the objects without a namespace: ClusterRole, CustomResourceDefinition, …; the webhook judges those of the whole cluster
     clusterScoped: true
+    # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted
+    existing: warn
+    # before you switch the webhook on, let the rules only warn (also in check); countersign rollout shows what they would deny
+    # enforce: warn
     # findings of high and critical severity block, all others warn
     failOn: high
     # faults that existed before only warn with: countersign check --against COMMIT
@@ -60,6 +64,7 @@ const OVERLAYS = `  # from overlays/production
         version: 2
         parameters:
           # the registries that images may come from: host, or host/path
+          # for the webhook, add those of injected sidecars and of images that operators start
           images.registry:
             registries: [docker.io/library, ghcr.io/acme, registry.acme.example]
   # from overlays/staging
@@ -67,6 +72,10 @@ const OVERLAYS = `  # from overlays/production
     tier: staging
     # the namespaces that the manifests name
     namespaces: [acme-staging]
+    # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted
+    existing: warn
+    # before you switch the webhook on, let the rules only warn (also in check); countersign rollout shows what they would deny
+    # enforce: warn
     # findings of high and critical severity block, all others warn
     failOn: high
     # faults that existed before only warn with: countersign check --against COMMIT
@@ -76,6 +85,7 @@ const OVERLAYS = `  # from overlays/production
         version: 2
         parameters:
           # the registries that images may come from: host, or host/path
+          # for the webhook, add those of injected sidecars and of images that operators start
           images.registry:
             registries: [docker.io/library, ghcr.io/acme, registry.acme.example]
 `;
