@@ -200,7 +200,8 @@ function keptRules(
   }
 }
 
-function inputsOf(state: string): KeptInputs | undefined {
+/** Opens the kept inputs of a state folder. Undefined if it has none. */
+export function inputsOf(state: string): KeptInputs | undefined {
   try {
     return openInputs(state, { create: false });
   } catch (error) {

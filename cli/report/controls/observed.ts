@@ -26,7 +26,7 @@ export interface Observation extends Figures {
 
 export type RuleFacts = Pick<KnownRules, 'metadata' | 'actsAtAdmission'>;
 
-const WORKLOADS = [
+export const WORKLOADS = [
   'CronJob',
   'DaemonSet',
   'Deployment',
@@ -110,7 +110,7 @@ export const statesKinds = (code: string, { metadata }: RuleFacts): boolean =>
   metadata.get(code)?.evidenceFrom !== undefined;
 
 /** Skipped findings of these rules are notes of the engine, and not violations. */
-const NOTES: readonly string[] = ['lock.role', 'policy.not-applicable'];
+export const NOTES: readonly string[] = ['lock.role', 'policy.not-applicable'];
 
 function actsIn(decision: DecisionPredicate, code: string, rules: RuleFacts): boolean {
   if (rules.metadata.get(code)?.actsAt === 'check') return decision.phase === 'check';

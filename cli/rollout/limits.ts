@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says in sentences what a report could not see.
+import { dateOf, plural } from '../../pages/report/words.ts';
+import type { EnvironmentRollout, Gap, Rollout } from './report.ts';
+
+const GAPS: Readonly<Record<Gap, (seen: EnvironmentRollout['seen']) => string>> = {
+  'nothing-seen': () =>
+    'no request was allowed and no audit was recorded in this period: check that the webhook is registered and writes to this ledger',
+  short: ({ first = '' }) =>
+    `the records begin on ${dateOf(first)}, so they cover only a part of the period: wait, or lower --days`,
+  'new-rules': () =>
+    'some rules were added during the period, so they have seen only a part of it: wait, or lower --days',
+  'earlier-version': ({ earlierVersion }) =>
+    `an earlier version of Countersign wrote ${plural(earlierVersion, 'record')}, without marking what would be denied: use countersign replay --instead for these`,
+  'omitted-findings': ({ omittedFindings }) =>
+    `records count ${plural(omittedFindings, 'more finding')} without naming their objects: countersign audit --all lists them`,
+};
+
+/** The limits of one environment's report. */
+export function limitsOf({ gaps, seen }: EnvironmentRollout): readonly string[] {
+  const { errors, withoutInputs } = seen;
+  return [
+    ...gaps.map((gap) => GAPS[gap](seen)),
+    ...(errors === 0
+      ? []
+      : [
+          `${plural(errors, 'decision')} ended in an error: countersign records list --verdict error lists them`,
+        ]),
+    ...(withoutInputs === 0
+      ? []
+      : [
+          `the state folder has no kept inputs of ${plural(withoutInputs, 'workload')}, so the namespace stands for the team`,
+        ]),
+  ];
+}
+
+const MOST_NAMESPACES = 10;
+
+/** The limit that namespaces without an environment set, if there are any. */
+export function unmappedLimit({ unmapped }: Rollout): readonly string[] {
+  if (unmapped.length === 0) return [];
+  const names = unmapped.slice(0, MOST_NAMESPACES).map(({ namespace }) => namespace);
+  const more = unmapped.length - names.length;
+  const requests = unmapped.reduce((sum, one) => sum + one.requests, 0);
+  return [
+    `no rule judged ${plural(requests, 'request')} in namespaces that belong to no environment: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
+  ];
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the team and the owner of objects from the kept inputs. A record has neither.
+import type { KeptInputs } from '../../attest/index.ts';
+import { at, listAt } from '../../attest/members.ts';
+import { objectId } from '../../engine/decide/finding.ts';
+import { objectOf } from '../../engine/record/set.ts';
+import { readKept } from '../../engine/replay/kept.ts';
+import { partsOf, type Sighting } from './sighting.ts';
+
+/** What the metadata of an object says. */
+export interface Metadata {
+  readonly team: string | undefined;
+  /** The id of the object's controller. */
+  readonly owner: string | undefined;
+}
+
+/** Finds the metadata of an object. Undefined if its inputs were not kept here. @throws {AttestError} INPUTS_CORRUPT */
+export type FindMetadata = (sighting: Sighting) => Metadata | undefined;
+
+/** The labels that name the hash of a pod's template, and the kinds that name their ReplicaSets `<name>-<hash>`. */
+const HASH_LABELS = [
+  ['pod-template-hash', 'apps/Deployment'],
+  ['rollouts-pod-template-hash', 'argoproj.io/Rollout'],
+] as const;
+
+/** @param label the label that names the team of an object */
+export function metadataIn(inputs: KeptInputs | undefined, label: string): FindMetadata {
+  const known = new Map<string, ReadonlyMap<string, Metadata>>();
+  const read = (digest: string): ReadonlyMap<string, Metadata> => {
+    const bytes = inputs?.get('input', digest);
+    const documents = bytes === undefined ? [] : readKept(bytes).change.documents;
+    return new Map(
+      documents.map((document) => {
+        const id = objectId(objectOf(document));
+        const metadata = at(document.value, 'metadata');
+        return [
+          id,
+          { team: textAt(metadata, 'labels', label), owner: ownerOf(metadata, partsOf(id).namespace) },
+        ];
+      }),
+    );
+  };
+  return ({ inputs: digest, object }) => {
+    if (digest === undefined) return undefined;
+    const objects = known.get(digest) ?? read(digest);
+    known.set(digest, objects);
+    return objects.get(object);
+  };
+}
+
+function textAt(value: unknown, ...path: readonly string[]): string | undefined {
+  const found = at(value, ...path);
+  return typeof found === 'string' && found !== '' ? found : undefined;
+}
+
+/** The ReplicaSet of a pod may be older than the period, so the pod's own labels lead to the Deployment. */
+function ownerOf(metadata: unknown, namespace: string): string | undefined {
+  const owner = listAt(metadata, 'ownerReferences').find((one) => at(one, 'controller') === true);
+  const [apiVersion, kind, name] = ['apiVersion', 'kind', 'name'].map((key) => textAt(owner, key));
+  if (apiVersion === undefined || kind === undefined || name === undefined) return undefined;
+  for (const [label, maker] of kind === 'ReplicaSet' ? HASH_LABELS : []) {
+    const hash = textAt(metadata, 'labels', label);
+    if (hash !== undefined && name.endsWith(`-${hash}`))
+      return `${maker}/${namespace}/${name.slice(0, -hash.length - 1)}`;
+  }
+  return objectId({ apiVersion, kind, namespace, name });
+}

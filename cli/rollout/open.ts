@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which violations of a workload are still open, from everything that was seen of it and of its pods.
+import { byOutcome, partsOf, type Sighting, type Violation } from './sighting.ts';
+
+/** A violation that nobody has mended yet. */
+export interface OpenViolation extends Violation {
+  /** How many records of the workload and of its pods have it. */
+  readonly count: number;
+  readonly lastSeen: string;
+}
+
+/**
+ * Lists the open violations of a workload, one for each rule.
+ *
+ * The last record of the workload itself says what its template breaks. Pods can break more, for example through an injected sidecar, so
+ * the last new pod counts too. A pod or ReplicaSet from before the workload's last change does not count for the rules that were mended.
+ */
+export function openViolations(workload: string, sightings: readonly Sighting[]): readonly OpenViolation[] {
+  const all = sightings.toSorted((a, b) => (a.time < b.time ? 1 : a.time > b.time ? -1 : 0));
+  const isOwn = ({ object, how }: Sighting): boolean => object === workload && how !== 'subresource';
+  const own = all.filter(isOwn);
+  const others = Map.groupBy(
+    all.filter((one) => !isOwn(one)),
+    ({ object, how }) => (how === 'subresource' ? how : partsOf(object).kind),
+  );
+  const templates = all.filter((one) => isOwn(one) || partsOf(one.object).kind !== 'Pod');
+  const [broken, stillBroken] = [rulesIn(templates), rulesIn(own.slice(0, 1))];
+  const isMended = (rule: string): boolean => broken.has(rule) && !stillBroken.has(rule);
+  const candidates = [...others.values()].flatMap((history) => {
+    // A rolling update scales the old ReplicaSet down after it created the new one, so only a creation shows the current template.
+    const created = history.filter(({ how }) => how === 'create');
+    const isCurrent = own[0] === undefined || (created[0] !== undefined && created[0].time >= own[0].time);
+    return stillOpen(created.length > 0 ? created : history).filter(
+      ({ rule }) => isCurrent || !isMended(rule),
+    );
+  });
+  const byRule = Map.groupBy([...stillOpen(own), ...candidates].sort(byOutcome), ({ rule }) => rule);
+  return [...byRule.values()].flatMap((same) => same.slice(0, 1)).map((violation) => counted(violation, all));
+}
+
+const rulesIn = (sightings: readonly Sighting[]): ReadonlySet<string> =>
+  new Set(sightings.flatMap(({ violations }) => violations.map(({ rule }) => rule)));
+
+/**
+ * The violations of the newest sighting. Controllers update an object right after its creation, and such an update finds every violation
+ * existing. So the request that brought a violation decides its outcome, if that request was seen.
+ * @param history the newest sighting first
+ */
+function stillOpen(history: readonly Sighting[]): readonly Violation[] {
+  return (history[0]?.violations ?? []).map((newest) => {
+    for (const { violations } of history) {
+      const earlier = violations.find(({ rule }) => rule === newest.rule);
+      if (earlier === undefined) break;
+      if (earlier.outcome !== 'existing') return earlier;
+    }
+    return newest;
+  });
+}
+
+function counted(violation: Violation, all: readonly Sighting[]): OpenViolation {
+  const having = all.filter(({ violations }) => violations.some(({ rule }) => rule === violation.rule));
+  return { ...violation, count: having.length, lastSeen: having[0]?.time ?? '' };
+}

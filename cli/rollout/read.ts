@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the admissions and audits of a period through the index of the ledger.
+import type { Query, Search, Term } from '../../attest/index.ts';
+import type { FindList } from '../../engine/record/listing.ts';
+import { DECISION_TYPES, type DecisionPredicate, readDecision } from '../../engine/record/predicate.ts';
+import type { Span } from '../ledger/recorded.ts';
+import { addRecord, nothingSeen, type Seen, unmappedNamespace } from './seen.ts';
+
+/** What the ledger has about a period. */
+export interface Period {
+  /** By the name of the environment. Records without an environment have the key undefined. */
+  readonly environments: ReadonlyMap<string | undefined, Seen>;
+  /** For each environment, the last admission before the period. Its rules have watched the whole period. */
+  readonly before: ReadonlyMap<string | undefined, DecisionPredicate>;
+  /** The number of requests in each namespace that belongs to no environment. */
+  readonly unmapped: ReadonlyMap<string, number>;
+}
+
+/** Which part of the records counts. */
+export interface Selection {
+  /** The environments to read; empty for all. */
+  readonly names: readonly string[];
+  /** The codes of rules that are left out. */
+  readonly without: readonly string[];
+}
+
+const PAGE = 1_000;
+
+const anyOf = (name: string, values: readonly string[]): readonly Term[] =>
+  values.map((value) => ({ name, value }));
+
+const termsFor = (phases: readonly string[], environments: readonly string[]): Query['terms'] => [
+  anyOf('type', DECISION_TYPES),
+  anyOf('phase', phases),
+  ...(environments.length === 0 ? [] : [anyOf('environment', environments)]),
+];
+
+/**
+ * Reads the period. No signature is verified.
+ * Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT, or {EngineError} RECORD_SHAPE | RECORD_LIST
+ */
+export async function readPeriod(
+  search: Search,
+  { from, to }: Span,
+  { names, without, lists }: Selection & { readonly lists: FindList },
+): Promise<Period> {
+  const environments = new Map<string | undefined, Seen>();
+  const unmapped = new Map<string, number>();
+  const setting = { lists, today: to.toISOString().slice(0, 10) };
+  // There is no upper limit, because the clock of a server may be ahead of this one.
+  const query = { terms: termsFor(['admission', 'audit'], names), from: from.getTime(), limit: PAGE };
+  for await (const decisions of pagesOf(search, query))
+    for (const decision of decisions) {
+      const namespace = unmappedNamespace(decision);
+      if (namespace !== undefined) {
+        unmapped.set(namespace, (unmapped.get(namespace) ?? 0) + 1);
+        continue;
+      }
+      const seen = environments.get(decision.scope.environment) ?? nothingSeen();
+      environments.set(decision.scope.environment, seen);
+      addRecord(seen, without.length === 0 ? decision : withoutRules(decision, without), setting);
+    }
+  const before = new Map<string | undefined, DecisionPredicate>();
+  for (const name of environments.keys()) {
+    const last = await lastBefore(search, name, from);
+    if (last !== undefined) before.set(name, last);
+  }
+  return { environments, before, unmapped };
+}
+
+const withoutRules = (decision: DecisionPredicate, codes: readonly string[]): DecisionPredicate => ({
+  ...decision,
+  findings: decision.findings.filter(({ rule }) => !codes.includes(rule)),
+  omittedFindings: (decision.omittedFindings ?? []).filter(({ rule }) => !codes.includes(rule)),
+  passed: Object.fromEntries(Object.entries(decision.passed).filter(([rule]) => !codes.includes(rule))),
+});
+
+async function* pagesOf(search: Search, query: Query): AsyncGenerator<readonly DecisionPredicate[], void> {
+  let page = await search.page(query);
+  for (;;) {
+    yield page.rows.map(({ payload }) => readDecision(payload));
+    if (page.next === undefined) return;
+    page = await search.page({ ...query, before: page.next });
+  }
+}
+
+/** The index cannot find records without an environment, so one page of all records is searched for them. */
+async function lastBefore(
+  search: Search,
+  name: string | undefined,
+  from: Date,
+): Promise<DecisionPredicate | undefined> {
+  const terms = termsFor(['admission'], name === undefined ? [] : [name]);
+  const { rows } = await search.page({ terms, to: from.getTime() - 1, limit: name === undefined ? PAGE : 1 });
+  return rows
+    .map(({ payload }) => readDecision(payload))
+    .find((decision) => decision.scope.environment === name && unmappedNamespace(decision) === undefined);
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// The report of a rollout, as every format shows it.
+import type { KeptInputs } from '../../attest/index.ts';
+import { bytewise, type ExemptionUsed } from '../../engine/decide/finding.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { exemptionsIn } from '../../pages/report/exemptions.ts';
+import type { Span } from '../ledger/recorded.ts';
+import { metadataIn } from './metadata.ts';
+import type { Period } from './read.ts';
+import { type RuleSources, type RuleSummary, summariseRules } from './rules.ts';
+import { nothingSeen, type Seen } from './seen.ts';
+import { countOf, type Team, teamsOf, type Workload } from './teams.ts';
+
+export const DAY_MS = 86_400_000;
+/** An exemption ends soon if it has at most so many days left. */
+export const SOON_DAYS = 14;
+
+/** `refuses`: something would be refused. `unknown`: nothing of the kind was found, but too little was seen. */
+export type Status = 'refuses' | 'unknown' | 'clear';
+
+/** A reason why the records are not enough for the status `clear`. */
+export type Gap = 'nothing-seen' | 'short' | 'new-rules' | 'earlier-version' | 'omitted-findings';
+
+export interface ExemptionSummary extends ExemptionUsed {
+  readonly workloads: number;
+  readonly state: 'active' | 'ends-soon' | 'ended';
+}
+
+export interface EnvironmentRollout {
+  /** Absent for the records of a server without a Project, and for cluster-scoped objects of no environment. */
+  readonly environment?: string;
+  readonly status: Status;
+  readonly gaps: readonly Gap[];
+  readonly seen: Readonly<Seen['counts']> & {
+    /** The times of the first and the last record. */
+    readonly first?: string;
+    readonly last?: string;
+    readonly daysWithRecords: number;
+    readonly workloads: number;
+    readonly withoutInputs: number;
+    readonly omittedFindings: number;
+  };
+  readonly teams: readonly Team[];
+  readonly rules: readonly RuleSummary[];
+  readonly exemptions: readonly ExemptionSummary[];
+}
+
+/** Times are RFC 3339 in UTC. */
+export interface Rollout {
+  readonly apiVersion: 'countersign.dev/v1alpha1';
+  readonly kind: 'Rollout';
+  readonly status: Status;
+  readonly from: string;
+  readonly to: string;
+  readonly teamLabel: string;
+  readonly environments: readonly EnvironmentRollout[];
+  /** Namespaces that belong to no environment, so that no rule has judged their requests. */
+  readonly unmapped: readonly { readonly namespace: string; readonly requests: number }[];
+}
+
+export interface RolloutQuestion {
+  readonly span: Span;
+  readonly teamLabel: string;
+  /** The environments that are reported even if they have no record. */
+  readonly expected: readonly string[];
+  readonly inputs: KeptInputs | undefined;
+  readonly stagesFor: (environment: string | undefined) => RuleSources['stagesOf'];
+}
+
+/** Makes the report. The status `clear` must be earned by every environment. @throws {AttestError} INPUTS_CORRUPT */
+export function rolloutOf(period: Period, question: RolloutQuestion): Rollout {
+  const { span, teamLabel, expected } = question;
+  const names = [...new Set([...expected, ...[...period.environments.keys()].sort()])];
+  const environments = names.map((name) => environmentOf(name, period, question));
+  const has = (wanted: Status): boolean => environments.some(({ status }) => status === wanted);
+  return {
+    apiVersion: 'countersign.dev/v1alpha1',
+    kind: 'Rollout',
+    status: statusOf(has('refuses'), has('unknown') || !has('clear')),
+    from: span.from.toISOString(),
+    to: span.to.toISOString(),
+    teamLabel,
+    environments,
+    unmapped: [...period.unmapped]
+      .sort(([a], [b]) => bytewise(a, b))
+      .map(([namespace, requests]) => ({ namespace, requests })),
+  };
+}
+
+const statusOf = (refuses: boolean, hasGaps: boolean): Status =>
+  refuses ? 'refuses' : hasGaps ? 'unknown' : 'clear';
+
+function environmentOf(
+  name: string | undefined,
+  period: Period,
+  question: RolloutQuestion,
+): EnvironmentRollout {
+  const { inputs, teamLabel, span, stagesFor } = question;
+  const [seen, before] = [period.environments.get(name) ?? nothingSeen(), period.before.get(name)];
+  const { teams, ...counted } = teamsOf(seen.sightings, metadataIn(inputs, teamLabel));
+  const workloads = teams.flatMap((team) => team.workloads);
+  const isWatched = (code: string): boolean =>
+    seen.sightings.length > 0 &&
+    seen.counts.earlierVersion === 0 &&
+    before !== undefined &&
+    Object.hasOwn(before.passed, code);
+  const rules = summariseRules({ seen, workloads, isWatched, inputs, stagesOf: stagesFor(name) });
+  const gaps = gapsOf(seen, before, rules);
+  const times = [...seen.ruleSets.values()].flatMap(({ first, last }) => [first, last]).sort();
+  const [first, last] = [times[0], times.at(-1)];
+  return {
+    ...(name === undefined ? {} : { environment: name }),
+    status: statusOf(countOf(workloads, 'refused') > 0, gaps.length > 0),
+    gaps,
+    seen: {
+      ...seen.counts,
+      ...(first === undefined || last === undefined ? {} : { first, last }),
+      daysWithRecords: seen.days.size,
+      ...counted,
+      omittedFindings: [...seen.omitted.values()].reduce((sum, count) => sum + count, 0),
+    },
+    teams,
+    rules,
+    exemptions: exemptionsOf(workloads, span.to),
+  };
+}
+
+function gapsOf(
+  { sightings, counts, omitted }: Seen,
+  before: DecisionPredicate | undefined,
+  rules: readonly RuleSummary[],
+): readonly Gap[] {
+  if (sightings.length === 0 && counts.earlierVersion === 0) return ['nothing-seen'];
+  const hasNewRules =
+    before !== undefined &&
+    rules.some(({ rule, readiness }) => readiness === 'unknown' && !Object.hasOwn(before.passed, rule));
+  return [
+    ...(before === undefined ? (['short'] as const) : []),
+    ...(hasNewRules ? (['new-rules'] as const) : []),
+    ...(counts.earlierVersion > 0 ? (['earlier-version'] as const) : []),
+    ...(omitted.size > 0 ? (['omitted-findings'] as const) : []),
+  ];
+}
+
+function exemptionsOf(workloads: readonly Workload[], now: Date): readonly ExemptionSummary[] {
+  const dayOf = (time: number): string => new Date(time).toISOString().slice(0, 10);
+  const [today, soon] = [dayOf(now.getTime()), dayOf(now.getTime() + SOON_DAYS * DAY_MS)];
+  const used = workloads.flatMap(({ violations }) =>
+    exemptionsIn(violations).map((exemption) => ({ exemption })),
+  );
+  return exemptionsIn(used).map(({ reason, until, findings }) => ({
+    reason,
+    until,
+    workloads: findings,
+    state: until < today ? 'ended' : until <= soon ? 'ends-soon' : 'active',
+  }));
+}

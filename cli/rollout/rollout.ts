@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+import { openReader } from '../../attest/index.ts';
+import { environmentNamed, type Project } from '../../engine/context/project.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { listsIn } from '../../project/ledger/lists.ts';
+import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
+import { findProject } from '../../project/project.ts';
+import type { Args, Verb } from '../args.ts';
+import { jsonText } from '../escape/json.ts';
+import { oneLine } from '../escape/log.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { LEDGER_FLAGS } from '../flags/ledger.ts';
+import { type Io, mayColour } from '../io.ts';
+import { ledgerPlace } from '../ledger/place.ts';
+import { withSearch } from '../ledger/reading.ts';
+import type { Span } from '../ledger/recorded.ts';
+import { paintFor } from '../output/text/paint.ts';
+import { numberOf } from '../records/query.ts';
+import { inputsOf } from '../report/rules.ts';
+import { rolloutCsv } from './csv.ts';
+import { limitsOf, unmappedLimit } from './limits.ts';
+import { type Period, readPeriod, type Selection } from './read.ts';
+import { DAY_MS, type Rollout, rolloutOf, type Status } from './report.ts';
+import { stagesIn } from './schedule.ts';
+import { rolloutText } from './text.ts';
+
+const DEFAULT_DAYS = 7;
+const MOST_DAYS = 366;
+
+export const rollout: Verb = {
+  name: 'rollout',
+  summary:
+    'Shows by team what the webhook would refuse if its rules denied, from the records of the last days.',
+  positionals: '',
+  details: [
+    'Reads admissions and recorded audits, also while the server runs. No signature is verified. The Project gives the modes and dates.',
+    'Exit code: 0 the report was printed; 3 the period has no records. With --fail-on refused: 1 something would be refused; 3 too little was seen.',
+  ].join('\n'),
+  flags: {
+    days: { value: 'N', help: `how many days to look back (default ${DEFAULT_DAYS})` },
+    env: { value: 'NAME', multiple: true, help: 'only this environment (default all)' },
+    'team-label': {
+      value: 'KEY',
+      help: 'label of objects that names their team (default team); without the label, the namespace counts',
+    },
+    without: {
+      value: 'RULE',
+      multiple: true,
+      help: 'leave out this rule, because it is meant to stay a warning',
+    },
+    format: { value: 'text|json|csv', help: 'how to print the report' },
+    all: { help: 'print every workload of a team in the text, and not only the first ten' },
+    'fail-on': {
+      value: 'refused|existing',
+      help: 'exit with 1 if a request would be refused; existing: also if an object that runs breaks a rule',
+    },
+    ...LEDGER_FLAGS,
+  },
+  run,
+};
+
+const EXITS = { clear: 0, refuses: 1, unknown: 3 } as const satisfies Record<Status, ExitCode>;
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  if (args.positionals.length > 0)
+    throw new UsageError(
+      `unexpected argument ${JSON.stringify(args.positionals[0])}`,
+      'see countersign rollout --help',
+    );
+  const format = oneOf(args, 'format', ['text', 'json', 'csv']) ?? 'text';
+  const failOn = oneOf(args, 'fail-on', ['refused', 'existing']);
+  const report = await reportOf(args, io);
+  if (format === 'text')
+    io.out(rolloutText(report, { paint: paintFor(mayColour(io)), isWhole: args.has('all') }));
+  else io.out(format === 'json' ? `${jsonText(report, 2)}\n` : rolloutCsv(report));
+  // A table without lines would look as if all were clear.
+  if (format === 'csv') for (const limit of allLimits(report)) io.err(`note: ${oneLine(limit)}\n`);
+  const { environments, status } = report;
+  if (environments.every(({ seen }) => seen.last === undefined)) return 3;
+  const hasExisting = environments.some(({ rules }) => rules.some(({ existing }) => existing > 0));
+  if (failOn === 'existing' && hasExisting) return 1;
+  return failOn === undefined ? 0 : EXITS[status];
+}
+
+function oneOf<T extends string>(args: Args, flag: string, known: readonly T[]): T | undefined {
+  const text = args.text(flag);
+  const value = known.find((one) => one === text);
+  if (text === undefined || value !== undefined) return value;
+  throw new UsageError(`--${flag} ${JSON.stringify(text)} is not known`, `use one of: ${known.join(', ')}`);
+}
+
+const allLimits = (report: Rollout): readonly string[] => [
+  ...report.environments.flatMap((one) =>
+    limitsOf(one).map((limit) => `${one.environment ?? 'no environment'}: ${limit}`),
+  ),
+  ...unmappedLimit(report),
+];
+
+async function reportOf(args: Args, io: Io): Promise<Rollout> {
+  const to = io.now();
+  const span = {
+    from: new Date(to.getTime() - (numberOf(args, 'days', MOST_DAYS) ?? DEFAULT_DAYS) * DAY_MS),
+    to,
+  };
+  const installation = findInstallation();
+  const reader = openYamlReader(installation.toolchain);
+  const found = findProject(args.text('project'), reader);
+  const expected = expectedBy(args.list('env'), found?.project);
+  const place = ledgerPlace(args, found);
+  const period = await periodIn(place, span, { names: args.list('env'), without: args.list('without'), io });
+  const inputs = inputsOf(place.state);
+  try {
+    const stagesFor = stagesIn(found?.project, { installation, reader, now: to });
+    return rolloutOf(period, {
+      span,
+      expected,
+      inputs,
+      stagesFor,
+      teamLabel: args.text('team-label') ?? 'team',
+    });
+  } finally {
+    inputs?.close();
+  }
+}
+
+/** The named environments, or else those of the Project. @throws {EngineError} ENVIRONMENT_UNKNOWN */
+function expectedBy(names: readonly string[], project: Project | undefined): readonly string[] {
+  if (project === undefined) return names;
+  return names.length === 0
+    ? project.environments.map(({ name }) => name)
+    : names.map((name) => environmentNamed(project, name).name);
+}
+
+async function periodIn(
+  place: LedgerPlace,
+  span: Span,
+  { io, ...selection }: Selection & { readonly io: Io },
+): Promise<Period> {
+  const { state } = place;
+  const rows = await openRows(place);
+  try {
+    const reader = await openReader(rows);
+    return await withSearch({ reader, state, io }, (search) =>
+      readPeriod(search, span, { ...selection, lists: listsIn(state) }),
+    );
+  } finally {
+    await rows.close();
+  }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says for each rule what it would refuse, when it becomes stricter, and whether it is safe to switch.
+import type { KeptInputs } from '../../attest/index.ts';
+import { bytewise } from '../../engine/decide/finding.ts';
+import type { Rule } from '../../engine/policy/index.ts';
+import { rulesIn } from '../../engine/replay/policy.ts';
+import { WORKLOADS } from '../report/controls/observed.ts';
+import type { FindStages, Stages } from './schedule.ts';
+import type { RuleSet, Seen } from './seen.ts';
+import { type Outcome, partsOf } from './sighting.ts';
+import { countOf, type Workload } from './teams.ts';
+
+/**
+ * - `refuses`: a request of the period would have been refused
+ * - `existing`: only objects that already run break the rule
+ * - `unknown`: nothing was found, but too little was seen
+ * - `unused`: no object of the rule's kinds was seen
+ * - `clean`: safe to switch
+ */
+export type Readiness = 'refuses' | 'existing' | 'unknown' | 'unused' | 'clean';
+
+/** One rule in one environment. The outcomes count workloads. */
+export interface RuleSummary extends Stages, Readonly<Record<Outcome, number>> {
+  readonly rule: string;
+  readonly readiness: Readiness;
+  /** Findings that records count but do not list. */
+  readonly omitted: number;
+  readonly fix?: string;
+}
+
+/** What is known about the rules of one environment. */
+export interface RuleSources {
+  readonly seen: Seen;
+  readonly workloads: readonly Workload[];
+  /** Whether the records are enough to say that this rule has found nothing. */
+  readonly isWatched: (code: string) => boolean;
+  readonly stagesOf: FindStages;
+  readonly inputs: KeptInputs | undefined;
+}
+
+/** Summarises the rules that judged last, and every rule with an open violation. The rule that refuses most comes first. */
+export function summariseRules({
+  seen,
+  workloads,
+  isWatched,
+  stagesOf,
+  inputs,
+}: RuleSources): readonly RuleSummary[] {
+  const sets = [...seen.ruleSets.values()].sort((a, b) => bytewise(a.last, b.last));
+  const metadata = keptRules(sets, inputs);
+  const found = Map.groupBy(
+    workloads.flatMap(({ violations }) => violations),
+    ({ rule }) => rule,
+  );
+  const kinds = new Set(seen.sightings.map(({ object }) => partsOf(object).kind));
+  const codes = new Set([...(sets.at(-1)?.codes ?? []), ...found.keys(), ...seen.omitted.keys()]);
+  const summaries = [...codes].map((code): RuleSummary => {
+    const [violations, rule] = [found.get(code) ?? [], metadata.get(code)];
+    const counts = {
+      refused: countOf(violations, 'refused'),
+      existing: countOf(violations, 'existing'),
+      exempt: countOf(violations, 'exempt'),
+      waived: countOf(violations, 'waived'),
+      omitted: seen.omitted.get(code) ?? 0,
+    };
+    const readiness = readinessOf(counts, isWatched(code), violations.length > 0 || isUsed(rule, kinds));
+    return {
+      rule: code,
+      readiness,
+      ...stagesOf(code, rule),
+      ...counts,
+      ...(rule?.remedy === undefined ? {} : { fix: rule.remedy }),
+    };
+  });
+  return summaries.sort(
+    (a, b) => b.refused - a.refused || b.existing - a.existing || bytewise(a.rule, b.rule),
+  );
+}
+
+function readinessOf(
+  { refused, existing, omitted }: Pick<RuleSummary, 'refused' | 'existing' | 'omitted'>,
+  isWatched: boolean,
+  hasObjects: boolean,
+): Readiness {
+  if (refused > 0) return 'refuses';
+  if (existing > 0) return 'existing';
+  if (omitted > 0 || !isWatched) return 'unknown';
+  return hasObjects ? 'clean' : 'unused';
+}
+
+/** A record counts a ConfigMap as passing a rule about Ingresses, which says nothing about the rule. */
+function isUsed(rule: Rule | undefined, kinds: ReadonlySet<string>): boolean {
+  const stated = rule?.evidenceFrom ?? ['*'];
+  return stated
+    .flatMap((kind) => (kind === 'workloads' ? WORKLOADS : [kind]))
+    .some((kind) => kind === '*' || kinds.has(kind));
+}
+
+/** The metadata of the rules in the kept policies. A later policy overrides an earlier one. */
+function keptRules(sets: readonly RuleSet[], inputs: KeptInputs | undefined): ReadonlyMap<string, Rule> {
+  const policies = [...new Set(sets.flatMap(({ digests }) => digests))].map((digest) =>
+    inputs?.get('policy', digest),
+  );
+  return new Map(
+    policies.flatMap((bytes) => (bytes === undefined ? [] : rulesIn(bytes))).map((rule) => [rule.code, rule]),
+  );
+}

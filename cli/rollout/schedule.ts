@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// How strictly a rule is enforced today, and on which days it becomes stricter.
+import type { Project } from '../../engine/context/project.ts';
+import { type Enforce, enforcementAt, enforceOf, type Schedule } from '../../engine/decide/enforcement.ts';
+import type { Rule } from '../../engine/policy/index.ts';
+import type { Tools } from '../../project/policies/request.ts';
+import { enforcementsOf } from '../../project/policies/settings.ts';
+
+/** The mode of today and the days that are still to come. Empty if no Project states the modes. */
+export type Stages = Partial<Schedule>;
+
+/** Finds the stages of a rule. `rule` is undefined if its metadata is not known. */
+export type FindStages = (code: string, rule: Rule | undefined) => Stages;
+
+/** Returns the stages of the rules for each environment of the Project. */
+export function stagesIn(
+  project: Project | undefined,
+  { now, ...tools }: Pick<Tools, 'installation' | 'reader'> & { readonly now: Date },
+): (environment: string | undefined) => FindStages {
+  return (name) => {
+    const environment = project?.environments.find((one) => one.name === name);
+    if (environment === undefined) return () => ({});
+    const all = enforcementsOf(environment, tools);
+    return (code, rule) => stagesAt(enforceOf(all, code), rule?.effectiveOn, now);
+  };
+}
+
+/** @param effectiveOn the rule's own date, before which it only warns */
+export function stagesAt(enforce: Enforce, effectiveOn: string | undefined, now: Date): Schedule {
+  const stated = enforcementAt(enforce, now);
+  const { warnFrom, denyFrom }: Stages = typeof enforce === 'string' ? {} : enforce;
+  const own =
+    effectiveOn !== undefined && now.getTime() < Date.parse(effectiveOn)
+      ? new Date(effectiveOn).toISOString().slice(0, 10)
+      : undefined;
+  if (stated === 'deny') return own === undefined ? { mode: 'deny' } : { mode: 'warn', denyFrom: own };
+  return {
+    mode: stated,
+    ...(stated === 'audit' && warnFrom !== undefined ? { warnFrom } : {}),
+    ...(denyFrom === undefined ? {} : { denyFrom: own !== undefined && own > denyFrom ? own : denyFrom }),
+  };
+}
+
+/** `warns from 2027-01-15`, `denies from 2027-02-01` */
+export const datesOf = ({ warnFrom, denyFrom }: Stages): readonly string[] => [
+  ...(warnFrom === undefined ? [] : [`warns from ${warnFrom}`]),
+  ...(denyFrom === undefined ? [] : [`denies from ${denyFrom}`]),
+];

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects what the records of one environment have seen, one record at a time.
+import type { FindList } from '../../engine/record/listing.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { partsOf, type Sighting, sightingsOf, UNMAPPED } from './sighting.ts';
+
+/** The rules that one set of policies had, and the time of its first and last record. */
+export interface RuleSet {
+  readonly digests: readonly string[];
+  readonly codes: readonly string[];
+  first: string;
+  last: string;
+}
+
+/** The records of one environment within the period. */
+export interface Seen {
+  readonly counts: Record<'admissions' | 'audits' | 'denied' | 'errors' | 'earlierVersion', number>;
+  /** The days (`YYYY-MM-DD`) that have a record. */
+  readonly days: Set<string>;
+  readonly sightings: Sighting[];
+  /** By the digests of the policies. */
+  readonly ruleSets: Map<string, RuleSet>;
+  /** For each rule, the findings that records count but do not list. */
+  readonly omitted: Map<string, number>;
+}
+
+export const nothingSeen = (): Seen => ({
+  counts: { admissions: 0, audits: 0, denied: 0, errors: 0, earlierVersion: 0 },
+  days: new Set(),
+  sightings: [],
+  ruleSets: new Map(),
+  omitted: new Map(),
+});
+
+/** The namespace of a request that no rule has judged, because the namespace belongs to no environment. */
+export function unmappedNamespace({ findings }: DecisionPredicate): string | undefined {
+  const object = findings.find(({ rule }) => rule === UNMAPPED)?.object;
+  return object === undefined ? undefined : partsOf(object).namespace || undefined;
+}
+
+/** Adds one record. @throws {EngineError} RECORD_LIST */
+export function addRecord(
+  seen: Seen,
+  decision: DecisionPredicate,
+  { lists, today }: { readonly lists: FindList; readonly today: string },
+): void {
+  const { phase, verdict, time, omittedFindings = [] } = decision;
+  seen.counts[phase === 'audit' ? 'audits' : 'admissions']++;
+  seen.days.add(time.slice(0, 10));
+  addRuleSet(seen, decision);
+  if (verdict === 'error') seen.counts.errors++;
+  else if (phase === 'admission' && verdict === 'deny') seen.counts.denied++;
+  // A refused request changed nothing in the cluster, so it neither adds a finding nor mends one.
+  if (phase === 'admission' && verdict !== 'allow') return;
+  // Earlier versions recorded neither the mode nor which findings would deny.
+  if (decision.enforce === undefined) {
+    seen.counts.earlierVersion++;
+    return;
+  }
+  for (const { rule, count } of omittedFindings)
+    seen.omitted.set(rule, (seen.omitted.get(rule) ?? 0) + count);
+  for (const sighting of sightingsOf(decision, lists, today)) seen.sightings.push(sighting);
+}
+
+function addRuleSet({ ruleSets }: Seen, { policies, passed, time }: DecisionPredicate): void {
+  const digests = policies.map(({ digest }) => digest.sha256);
+  const known = ruleSets.get(digests.join());
+  if (known === undefined) {
+    const codes = Object.keys(passed).filter((code) => code !== UNMAPPED);
+    ruleSets.set(digests.join(), { digests, codes, first: time, last: time });
+  } else if (time < known.first) known.first = time;
+  else if (time > known.last) known.last = time;
+}

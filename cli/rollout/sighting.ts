@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reduces a record to what a rollout needs: which objects it saw, and which of their findings a stricter mode would act on.
+import type { ExemptionUsed } from '../../engine/decide/finding.ts';
+import { type FindList, objectsOf } from '../../engine/record/listing.ts';
+import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
+
+/** What `deny` does with a finding. `existing` and `exempt` findings keep running. */
+export type Outcome = 'refused' | 'existing' | 'exempt' | 'waived';
+
+/** The findings of one rule in one object. */
+export interface Violation {
+  readonly rule: string;
+  readonly outcome: Outcome;
+  readonly exemption?: ExemptionUsed;
+}
+
+/** One object in one record. */
+export interface Sighting {
+  /** `<group>/<Kind>/<namespace>/<name>` */
+  readonly object: string;
+  /** RFC 3339 in UTC. */
+  readonly time: string;
+  /** `subresource` is a request such as `kubectl debug`, which says nothing about the object's template. */
+  readonly how: 'create' | 'update' | 'subresource' | 'audit';
+  readonly requester: string | undefined;
+  /** SHA-256 (hex) of the kept inputs. */
+  readonly inputs: string | undefined;
+  readonly violations: readonly Violation[];
+}
+
+/** The rule of the finding about a namespace that belongs to no environment. */
+export const UNMAPPED = 'environment.unmapped';
+
+/** The outcomes, the worst first. */
+export const OUTCOMES = ['refused', 'existing', 'exempt', 'waived'] as const satisfies readonly Outcome[];
+
+/** Orders violations so that the worst outcome comes first. */
+export const byOutcome = (a: Pick<Violation, 'outcome'>, b: Pick<Violation, 'outcome'>): number =>
+  OUTCOMES.indexOf(a.outcome) - OUTCOMES.indexOf(b.outcome);
+
+/** The parts of an object's id. The name may contain slashes. */
+export function partsOf(object: string): {
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+} {
+  const [, kind = '', namespace = '', ...name] = object.split('/');
+  return { kind, namespace, name: name.join('/') };
+}
+
+/**
+ * The objects of an admission or an audit.
+ * @param today the day (`YYYY-MM-DD`) that decides whether an exemption has ended
+ * @throws {EngineError} RECORD_LIST if the list of a large record is missing
+ */
+export function sightingsOf(
+  decision: DecisionPredicate,
+  lists: FindList,
+  today: string,
+): readonly Sighting[] {
+  const { time, requester, inputs, findings } = decision;
+  const found = Map.groupBy(findings, ({ object }) => object);
+  const how = howOf(decision);
+  return objectsOf(decision.set, lists).objects.map(({ id }) => ({
+    object: id,
+    time,
+    how,
+    requester: requester?.id,
+    inputs: inputs?.digest.sha256,
+    violations: violationsOf(found.get(id) ?? [], how, today),
+  }));
+}
+
+function howOf({ phase, request, scope }: DecisionPredicate): Sighting['how'] {
+  if (phase === 'audit') return 'audit';
+  if (request?.subResource !== undefined) return 'subresource';
+  return scope.operations.includes('CREATE') ? 'create' : 'update';
+}
+
+/** One violation for each rule, with the worst outcome among its findings. */
+function violationsOf(
+  findings: readonly RecordedFinding[],
+  how: Sighting['how'],
+  today: string,
+): readonly Violation[] {
+  const worst = new Map<string, Violation>();
+  for (const finding of findings) {
+    const outcome = outcomeOf(finding, how, today);
+    const { rule, exemption } = finding;
+    const known = worst.get(rule);
+    if (outcome === undefined || (known !== undefined && byOutcome(known, { outcome }) <= 0)) continue;
+    worst.set(rule, exemption === undefined ? { rule, outcome } : { rule, outcome, exemption });
+  }
+  return [...worst.values()];
+}
+
+/** Undefined for a finding that only warns in every mode. */
+function outcomeOf(finding: RecordedFinding, how: Sighting['how'], today: string): Outcome | undefined {
+  const { rule, result, exemption, waiver, inherited, wouldDeny } = finding;
+  if (rule === UNMAPPED) return undefined;
+  if (exemption !== undefined && exemption.until >= today) return 'exempt';
+  if (waiver !== undefined && result === 'skip') return 'waived';
+  if (inherited === true) return 'existing';
+  // An exemption that has ended and a break-glass let a denial through only in the past.
+  const denies = wouldDeny === true || result === 'fail' || exemption !== undefined || waiver !== undefined;
+  if (!denies) return undefined;
+  // An audit sees objects that run, and no request that could be refused.
+  return how === 'audit' ? 'existing' : 'refused';
+}
