@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where a rule applies: in which environments of the Project, and how strictly.
+import { type Exemption, endOfExemption } from '../../engine/context/exemptions.ts';
 import type { Environment } from '../../engine/context/project.ts';
+import { enforceOf } from '../../engine/decide/enforcement.ts';
 import { newestVersion, readPack, severityIn } from '../../engine/policy/index.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
+import { enforcementsOf } from '../../project/policies/settings.ts';
+import { oneLine } from '../escape/log.ts';
+import { datesOf, stagesAt } from '../rollout/schedule.ts';
 import type { OwnRule, Question } from './own.ts';
 
 /** One line of the list of rules. */
@@ -36,13 +41,36 @@ export function projectPart(code: string, isOwn: boolean, question: Question): r
   if (environments.length === 0) return [];
   const lines = environments.map((environment) => {
     const isThere = isOwn || packRules(environment, question).some((one) => one.code === code);
-    return `- ${environment.name}: ${isThere ? effectIn(environment, code) : 'does not apply'}`;
+    return `- ${environment.name}: ${isThere ? effectIn(environment, code, question) : 'does not apply'}`;
   });
-  return ['## In your environments', lines.join('\n')];
+  const exemptions = (question.found?.project.exemptions ?? [])
+    .filter(({ rules }) => rules?.includes(code) ?? true)
+    .map((one) => exemptionLine(one, question.io.now()));
+  return [
+    '## In your environments',
+    lines.join('\n'),
+    ...(exemptions.length === 0 ? [] : ['## Exemptions', exemptions.join('\n')]),
+  ];
 }
 
-function effectIn({ rules = {}, packs = [] }: Environment, code: string): string {
-  const effect = EFFECTS[Object.hasOwn(rules, code) ? (rules[code] ?? 'deny') : 'deny'];
+const SCOPES = ['environments', 'namespaces', 'kinds', 'names', 'users'] as const;
+
+function exemptionLine(exemption: Exemption, now: Date): string {
+  const scope = SCOPES.flatMap((key) =>
+    exemption[key] === undefined ? [] : [`${key} ${exemption[key].join(', ')}`],
+  );
+  const end = now.getTime() < endOfExemption(exemption) ? 'until' : 'ended on';
+  return oneLine(`- ${end} ${exemption.until}: ${exemption.reason} (${scope.join('; ')})`);
+}
+
+function effectIn(environment: Environment, code: string, question: Question): string {
+  const { packs = [] } = environment;
+  const stages = stagesAt(
+    enforceOf(enforcementsOf(environment, question), code),
+    undefined,
+    question.io.now(),
+  );
+  const effect = [EFFECTS[stages.mode], ...datesOf(stages)].join(', ');
   const parameters = packs.map((pack) => pack.parameters?.[code]).find((value) => value !== undefined);
   return parameters === undefined ? effect : `${effect}, with \`${JSON.stringify(parameters)}\``;
 }

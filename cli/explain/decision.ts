@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page about a decision: what was denied and why, and who can let it through.
+
 import { isApprovalRule } from '../../engine/people/index.ts';
-import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
+import type { DecisionPredicate, RecordedFinding, RecordedProof } from '../../engine/record/predicate.ts';
+import { exemptionText } from '../../pages/report/exemptions.ts';
+import { oneLine } from '../escape/log.ts';
 import { approvalPart, type Denied, emergencyPart, waiverPart } from './ways.ts';
 
 /** What a page about a decision is made of. `denied` is absent if there is nothing to let through. */
@@ -16,8 +19,12 @@ const RESULTS = {
   fail: 'What was denied',
   error: 'Errors: no answer for these objects',
   warn: 'Warnings',
-  skip: 'What was waived',
+  waived: 'What was waived',
+  exempt: 'What is exempt',
+  skip: 'What was only recorded',
 };
+type Part = keyof typeof RESULTS;
+const PARTS: readonly Part[] = ['fail', 'error', 'warn', 'waived', 'exempt', 'skip'];
 const MOST_OBJECTS = 5;
 
 /** The page in Markdown. */
@@ -30,36 +37,40 @@ export function decisionPage({ decision, denied, titleOf }: DecisionPage): strin
     ['Requester', requester === undefined ? 'not known' : requester.id],
     ...(basis === 'policy' ? [] : [['Let through by', basis]]),
   ];
-  const parts = (['fail', 'error', 'warn', 'skip'] as const).flatMap((result) =>
-    findingsPart(result, decision, titleOf),
-  );
+  const parts = PARTS.flatMap((part) => findingsPart(part, decision, titleOf));
   return [
     `# ${VERDICTS[verdict]}${scope.environment === undefined ? '' : `: ${scope.environment}`}`,
     facts.map(([name, value]) => `- ${name}: ${value}`).join('\n'),
     ...parts,
+    ...proofPart(decision),
     ...(verdict === 'deny' ? mendingPart(decision) : []),
     ...(verdict === 'deny' ? waysOf(denied) : []),
   ].join('\n\n');
 }
 
-/** The findings with this result by rule, each with its first objects. */
+function partOf({ result, waiver, exemption }: RecordedFinding): Part {
+  if (result !== 'skip') return result;
+  return waiver !== undefined ? 'waived' : exemption === undefined ? 'skip' : 'exempt';
+}
+
+/** The findings of one part by rule, each with its first objects. */
 function findingsPart(
-  result: RecordedFinding['result'],
+  part: Part,
   { findings, omittedFindings = [] }: DecisionPredicate,
   titleOf: DecisionPage['titleOf'],
 ): readonly string[] {
   const byRule = Map.groupBy(
-    findings.filter((one) => one.result === result),
+    findings.filter((one) => partOf(one) === part),
     ({ rule }) => rule,
   );
-  const omitted = omittedFindings.filter((one) => one.result === result);
+  const omitted = omittedFindings.filter((one) => one.result === part);
   if (byRule.size + omitted.length === 0) return [];
   const rules = [...byRule].flatMap(([rule, found]) => [
     [`\`${rule}\``, `(${found[0]?.severity})`, titleOf(rule) ?? ''].join(' ').trim(),
     objectsOf(found).join('\n'),
   ]);
   return [
-    `## ${RESULTS[result]}`,
+    `## ${RESULTS[part]}`,
     ...rules,
     ...omitted.map(({ rule, count }) => `\`${rule}\`: ${count} more findings`),
   ];
@@ -67,11 +78,46 @@ function findingsPart(
 
 function objectsOf(findings: readonly RecordedFinding[]): readonly string[] {
   const places = findings.map(
-    ({ object, path }) =>
-      `- ${object.startsWith('///') ? 'the change as a whole' : object}${path === undefined ? '' : `, at ${path}`}`,
+    ({ object, path, ...finding }) =>
+      `- ${object.startsWith('///') ? 'the change as a whole' : object}${path === undefined ? '' : `, at ${path}`}${whyOf(finding)}`,
   );
   const rest = places.length - MOST_OBJECTS;
   return [...places.slice(0, MOST_OBJECTS), ...(rest > 0 ? [`- and ${rest} more`] : [])];
+}
+
+/** Why a finding that could deny did not. */
+function whyOf({
+  exemption,
+  inherited,
+  wouldDeny,
+}: Pick<RecordedFinding, 'exemption' | 'inherited' | 'wouldDeny'>): string {
+  if (exemption !== undefined) return ` (${oneLine(exemptionText(exemption))})`;
+  if (inherited === true) return ' (existing)';
+  return wouldDeny === true ? ' (would be denied if the rule were enforced)' : '';
+}
+
+const RELATIONS = {
+  'previous-version': 'the version before this update',
+  owner: 'the owner',
+  predecessor: 'an earlier object of the same workload',
+} as const satisfies Record<RecordedProof['relation'], string>;
+
+/** The objects that show that the existing findings are older than the request. */
+function proofPart({ existing = [] }: DecisionPredicate): readonly string[] {
+  if (existing.length === 0) return [];
+  const lines = existing.map(({ relation, object, uid, resourceVersion, digest }) =>
+    [
+      `- ${RELATIONS[relation]}: ${object}`,
+      ...(uid === undefined ? [] : [`uid ${uid}`]),
+      ...(resourceVersion === undefined ? [] : [`resourceVersion ${resourceVersion}`]),
+      `sha256:${digest.sha256}`,
+    ].join(', '),
+  );
+  return [
+    '## Why findings count as existing',
+    'The API server had these objects, and they had the same findings:',
+    lines.map(oneLine).join('\n'),
+  ];
 }
 
 function mendingPart({ findings }: DecisionPredicate): readonly string[] {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Notes beside the lines of a change, for runners that read them from the log. Each runner shows only a few for each step.
+
 import type { Answer } from '../../pages/report/answer.ts';
+import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { byRule, bySpot, type Group, worstFirst } from '../../pages/report/places.ts';
 import { isBlocking, plural, summaryOf, VERDICTS } from '../../pages/report/words.ts';
 import { oneLine } from '../escape/log.ts';
@@ -37,6 +39,9 @@ export function annotatedLog(
   return [
     ...parts.flatMap(({ shown }) => shown).map(write.annotation),
     ...(left.length === 0 ? [] : write.group(`${plural(left.length, 'more place')}`, left.flatMap(plain))),
+    ...answers.flatMap(({ decision }) =>
+      exemptionsIn(decision.findings).map((one) => oneLine(countedText(one))),
+    ),
     ...answers.map(summaryLine),
     '',
   ].join('\n');

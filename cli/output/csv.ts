@@ -21,6 +21,8 @@ const COLUMNS = [
   'column',
   'controls',
   'waiver',
+  'exemption',
+  'exemptUntil',
 ];
 
 /** CSV (RFC 4180) for spreadsheets: a heading, then one line for each finding. */
@@ -49,5 +51,7 @@ const rowsOf = ({ decision, titles }: Answer): readonly (readonly string[])[] =>
       place?.column,
       finding.controls.join(' '),
       finding.waiver,
+      finding.exemption?.reason,
+      finding.exemption?.until,
     ].map((cell) => String(cell ?? ''));
   });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { type Decision, type Finding, objectId } from '../../engine/index.ts';
+import { exemptionText } from '../../pages/report/exemptions.ts';
 import { placeOf, placeToEdit } from '../escape/place.ts';
 import { xml } from '../escape/xml.ts';
 import type { ReportFrame } from './frame.ts';
@@ -80,8 +81,9 @@ function caseOf(finding: Finding, name: string): string {
 }
 
 function outcome(finding: Finding, detail: string): string {
-  const { waiver } = finding;
-  const message = xml(waiver === undefined ? finding.message : `${finding.message} (sha256:${waiver})`);
+  const { waiver, exemption } = finding;
+  const why = waiver === undefined ? exemption && exemptionText(exemption) : `sha256:${waiver}`;
+  const message = xml(why === undefined ? finding.message : `${finding.message} (${why})`);
   if (finding.result === 'skip') return `<skipped message="${message}"/>`;
   if (finding.result === 'warn') return `<system-out>${detail}</system-out>`;
   const tag = finding.result === 'error' ? 'error' : 'failure';

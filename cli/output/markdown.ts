@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { Finding } from '../../engine/index.ts';
 import type { Answer } from '../../pages/report/answer.ts';
+import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { byRule, type Group } from '../../pages/report/places.ts';
 import { isBlocking, objectName, objectsIn, plural, summaryOf, VERDICTS } from '../../pages/report/words.ts';
 import { markdownCode, markdownTable, markdownText } from '../escape/markdown.ts';
@@ -32,6 +34,7 @@ function partOf(answer: Answer, room: number): string {
     `${summaryOf(decision)}${answer.skipped === undefined ? '' : `; ${markdownText(answer.skipped)}`}`,
     '',
     ...tableOf(groups, answer),
+    ...exemptLines(decision.findings),
   ].join('\n');
   const foot = footOf(decision);
   return `${head}\n${detailsOf(groups, room - head.length - foot.length)}${foot}`;
@@ -55,6 +58,15 @@ function tableOf(groups: readonly Group[], { titles }: Answer): readonly string[
     ...(more > 0 ? ['', `and ${plural(more, 'more rule')}`] : []),
     '',
   ];
+}
+
+function exemptLines(findings: readonly Finding[]): readonly string[] {
+  const all = exemptionsIn(findings);
+  const lines = all.slice(0, MOST_RULES).map((one) => `- ${markdownText(countedText(one))}`);
+  const more = all.length - lines.length;
+  return all.length === 0
+    ? []
+    : [...lines, ...(more > 0 ? [`- and ${plural(more, 'more exemption')}`] : []), ''];
 }
 
 function placeOf({ location }: Finding): string {

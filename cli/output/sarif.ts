@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { type Decision, type Finding, objectId } from '../../engine/index.ts';
+import { exemptionText } from '../../pages/report/exemptions.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import { jsonText } from '../escape/json.ts';
@@ -83,11 +85,15 @@ function resultOf(finding: Finding, ruleIndex: number): object {
     ],
     ...related(finding),
     partialFingerprints: { 'countersign/v1': fingerprintOf(finding) },
-    // SARIF 3.35: the suppression was decided outside of the tool.
-    ...(finding.waiver === undefined
-      ? {}
-      : { suppressions: [{ kind: 'external', justification: `signed statement sha256:${finding.waiver}` }] }),
+    ...suppressed(finding),
   };
+}
+
+/** Waivers and exemptions are suppressions that were decided outside of the tool (SARIF 3.35). */
+function suppressed({ waiver, exemption }: Finding): object {
+  const justification =
+    waiver === undefined ? exemption && exemptionText(exemption) : `signed statement sha256:${waiver}`;
+  return justification === undefined ? {} : { suppressions: [{ kind: 'external', justification }] };
 }
 
 /** The place that a person edits. The place in the rendered stream is a property, since viewers would look for it in the file. */

@@ -9,7 +9,8 @@ import { placeToEdit } from '../escape/place.ts';
 interface Point {
   readonly isOk: boolean;
   readonly text: string;
-  readonly isSkipped?: boolean;
+  /** Why the point is skipped, if it is. */
+  readonly skip?: string | undefined;
   /** Further facts, which TAP has as YAML. */
   readonly facts?: Readonly<Record<string, string | number | undefined>>;
 }
@@ -38,22 +39,32 @@ function pointsOf({ decision }: Answer): readonly Point[] {
 }
 
 function pointOf(finding: Finding, where: string): Point {
-  const { rule, result, severity, remedy, path, location, waiver } = finding;
+  const { rule, result, severity, remedy, path, location, waiver, exemption } = finding;
   const place = location && placeToEdit(location);
   return {
     isOk: !isBlocking(finding),
     text: `${where}${rule}: ${sentenceOf(finding)}`,
-    isSkipped: result === 'skip',
-    facts: { result, severity, file: place?.file, line: place?.line, path, fix: remedy, waiver },
+    skip: result !== 'skip' ? undefined : exemption === undefined ? 'waived or not judged' : 'exempt',
+    facts: {
+      result,
+      severity,
+      file: place?.file,
+      line: place?.line,
+      path,
+      fix: remedy,
+      waiver,
+      exemption: exemption?.reason,
+      exemptUntil: exemption?.until,
+    },
   };
 }
 
 /** Text after an unescaped `#` would be a directive, such as SKIP. */
 const description = (text: string): string => shownInLine(text).replace(/[\\#]/g, '\\$&');
 
-function linesOf({ isOk, text, isSkipped, facts = {} }: Point, index: number): readonly string[] {
+function linesOf({ isOk, text, skip, facts = {} }: Point, index: number): readonly string[] {
   const known = Object.entries(facts).filter(([, value]) => value !== undefined);
-  const directive = isSkipped === true ? ' # SKIP waived or not judged' : '';
+  const directive = skip === undefined ? '' : ` # SKIP ${skip}`;
   return [
     `${isOk ? 'ok' : 'not ok'} ${index + 1} - ${description(text)}${directive}`,
     ...(known.length === 0

@@ -25,7 +25,7 @@ import { type ControlEvidence, evidenceFor, listed } from './controls/listed.ts'
 import { oneProject } from './controls/projects.ts';
 import { keyFileOf, PACK_LIMITS, recordFiles, trustFiles } from './proofs.ts';
 import { SEAL_FLAGS, sealed } from './sealed.ts';
-import { waivedLine } from './waived.ts';
+import { unsignedLines, waivedLine } from './waived.ts';
 
 export const reportEvidence: Verb = {
   name: 'report evidence',
@@ -137,6 +137,7 @@ function reportText({
     '',
     `From ${span.from.toISOString()} up to ${span.to.toISOString()}: ${records.length} decisions, ${verdicts('allow')} allowed, ${verdicts('deny')} denied, ${verdicts('error')} without an answer${revoked === 0 ? '' : `, ${revoked} allowed and revoked`}.`,
     waivedLine(records),
+    ...unsignedLines(records),
     ...failing.map(({ decision }) => `\n**The record of ${decision.id} does not hold.**`),
     ...evidence.flatMap(({ id, title, rules }) => [
       '',

@@ -3,8 +3,9 @@
 
 import { EngineError } from '../../engine/index.ts';
 import { objectsOf } from '../../engine/record/listing.ts';
-import { type DecisionPredicate, typeOf } from '../../engine/record/predicate.ts';
+import { type DecisionPredicate, type RecordedFinding, typeOf } from '../../engine/record/predicate.ts';
 import type { Check } from '../../engine/record/prove.ts';
+import { exemptionText } from '../../pages/report/exemptions.ts';
 import { oneLine } from '../escape/log.ts';
 import { markdownCode as code, markdownTable } from '../escape/markdown.ts';
 import type { Recorded } from '../ledger/recorded.ts';
@@ -122,6 +123,16 @@ function approvalLines({ approvalRule }: DecisionPredicate): readonly string[] {
   ];
 }
 
+/** The result of a finding, and why it did not deny. */
+const resultOf = ({ result, waiver, exemption, inherited, wouldDeny }: RecordedFinding): string =>
+  [
+    result,
+    ...(waiver === undefined ? [] : [`waiver ${waiver}`]),
+    ...(exemption === undefined ? [] : [exemptionText(exemption)]),
+    ...(inherited === undefined ? [] : ['existed before']),
+    ...(wouldDeny === undefined ? [] : ['not enforced yet']),
+  ].join(', ');
+
 function ruleLines({ passed, findings, policies }: DecisionPredicate): readonly string[] {
   // Rules about approvals and locks are never counted as passed, but they may have findings.
   const found = findings.map(({ rule }) => [rule, 0] as const);
@@ -135,9 +146,7 @@ function ruleLines({ passed, findings, policies }: DecisionPredicate): readonly 
       ['rule', 'objects that passed:', 'findings'],
       rules.map(([rule, count]) => {
         const own = findings.filter((finding) => finding.rule === rule);
-        const said = own.map(({ result, waiver }) =>
-          waiver === undefined ? result : `${result}, waiver ${waiver}`,
-        );
+        const said = own.map(resultOf);
         return [code(rule), `${count}`, said.length === 0 ? 'none' : code(said.join('; '))];
       }),
     ),

@@ -21,7 +21,7 @@ import { admittedAfter, pageOf } from './page.ts';
 import { draw, isMeant, type Reconciled, reconcile } from './population.ts';
 import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
 import { SEAL_FLAGS, sealed } from './sealed.ts';
-import { waivedLine } from './waived.ts';
+import { unsignedLines, waivedLine } from './waived.ts';
 
 export const reportSample: Verb = {
   name: 'report sample',
@@ -153,6 +153,7 @@ function indexPage({ asked, within, population, drawn, failing, reconciled }: Su
     `- environments: ${code(pattern)}; from ${span.from.toISOString()} up to ${span.to.toISOString()}`,
     `- ${within.length} decisions, of which ${population.length} allowed ones are the population`,
     `- ${waivedLine(population)}`,
+    ...unsignedLines(population),
     `- drawn: ${drawn.length} of ${count} requested, by the smallest SHA-256 of ${code(`${seed}:ID`)}`,
     '',
     ...markdownTable(

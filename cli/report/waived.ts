@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
+import { plural } from '../../pages/report/words.ts';
+import { markdownText } from '../escape/markdown.ts';
 import type { Recorded } from '../ledger/recorded.ts';
 
 /** Says how many findings waivers covered, in how many decisions, and how many decisions break-glass let through. */
@@ -11,6 +15,18 @@ export function waivedLine(records: readonly Recorded[]): string {
   const isCapped = records.some(({ decision }) => (decision.omittedFindings ?? []).length > 0);
   const broken = records.filter(({ decision }) => decision.basis === 'break-glass').length;
   return `Waivers covered ${isCapped ? 'at least ' : ''}${findings} finding${findings === 1 ? '' : 's'} in ${waived.length} of these decisions; ${broken} were let through by break-glass.`;
+}
+
+/** Markdown list items about denials that the Project let through: one for each exemption, and one for rules that are not enforced yet. */
+export function unsignedLines(records: readonly Recorded[]): readonly string[] {
+  const findings = records.flatMap(({ decision }) => decision.findings);
+  const early = findings.filter(
+    ({ wouldDeny, exemption }) => wouldDeny === true && exemption === undefined,
+  ).length;
+  return [
+    ...exemptionsIn(findings).map((one) => `- ${markdownText(countedText(one))}`),
+    ...(early === 0 ? [] : [`- ${plural(early, 'finding')} of rules that were not enforced yet`]),
+  ];
 }
 
 /** Whether a signed waiver covered a finding. */

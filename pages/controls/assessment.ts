@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The status of the controls of a framework, as every format shows it.
 
+import type { CountedExemption } from '../report/exemptions.ts';
+
 export type ControlStatus = 'covered' | 'gap' | 'not applicable';
 
 /** The figures behind a status. An object counts once for each decision that judged it. */
@@ -34,6 +36,8 @@ export interface ControlAssessment extends Figures {
     readonly isShown: boolean;
     readonly reason: string;
   }[];
+  /** The exemptions of the Project that let findings through. Absent if there are none. */
+  readonly exemptions?: readonly CountedExemption[];
   /** The ids of the first decisions that caused a gap. */
   readonly causes: readonly string[];
 }

@@ -4,6 +4,7 @@
 import { type Html, html, type Part } from '../html.ts';
 import { mark } from '../marks.ts';
 import { facts, fold, section } from '../page.ts';
+import { countedText } from '../report/exemptions.ts';
 import { capitalised, plural } from '../report/words.ts';
 import type { ControlAssessment, ControlStatus, EnvironmentAssessment, Figures } from './assessment.ts';
 import { columns, table } from './table.ts';
@@ -60,12 +61,16 @@ function rulesTable({ id, rules }: ControlAssessment): Part {
   return rows.length === 0 ? undefined : table(`Rules of ${id}`, head, rows);
 }
 
-function details({ rules, processes, causes, notCovered }: ControlAssessment, show: ShowDecision): Part {
+function details(
+  { rules, processes, causes, notCovered, exemptions = [] }: ControlAssessment,
+  show: ShowDecision,
+): Part {
   const lists: readonly (readonly [string, readonly Part[]])[] = [
     [
       'Processes',
       processes.map(({ isShown, reason }) => mark(isShown ? 'allow' : 'deny', capitalised(reason))),
     ],
+    ['Exemptions', exemptions.map(countedText)],
     ['First decisions with the gap', causes.map(show)],
     ['Needs other evidence', notCovered === undefined ? [] : [capitalised(notCovered)]],
     [

@@ -5,6 +5,7 @@ import { type DecisionPredicate, typeOf } from '../../engine/record/predicate.ts
 import { type Html, html } from '../html.ts';
 import { mark } from '../marks.ts';
 import { facts, pageOf, section } from '../page.ts';
+import { exemptionsIn, exemptionText } from '../report/exemptions.ts';
 import { dateOf, plural, VERDICTS } from '../report/words.ts';
 import type { Assessment } from './assessment.ts';
 import { controlSections, FOOT, opening, TERMS } from './report.ts';
@@ -67,7 +68,9 @@ const ABOUT = section(
 );
 
 const isException = ({ decision, state }: PackedDecision): boolean =>
-  state !== 'valid' || decision.basis !== 'policy';
+  state !== 'valid' ||
+  decision.basis !== 'policy' ||
+  decision.findings.some(({ exemption, wouldDeny }) => exemption !== undefined || wouldDeny === true);
 
 function decisionsSection(all: readonly PackedDecision[]): Html {
   const shown = all
@@ -87,10 +90,10 @@ function decisionsSection(all: readonly PackedDecision[]): Html {
 }
 
 function decisionRow(packed: PackedDecision): Html {
-  const { id, time, scope, phase, requester, approvalRule, evaluated } = packed.decision;
+  const { id, time, scope, phase, requester, approvalRule, evaluated, findings } = packed.decision;
   const cells = [
     html`${scope.environment ?? 'none'} <small>${PHASES[phase]}</small>`,
-    resultOf(packed),
+    html`${resultOf(packed)}${exemptionsIn(findings).map((one) => html` <small>${exemptionText(one)}</small>`)}`,
     requester === undefined
       ? 'not recorded'
       : html`${requester.id} <small>${requester.trust === 'verified' ? 'verified' : 'not verified'}</small>`,
@@ -102,12 +105,16 @@ function decisionRow(packed: PackedDecision): Html {
   return html`<th scope="row"><time datetime="${time}">${dateOf(time)}</time></th>${cells.map((cell) => html`<td>${cell}</td>`)}`;
 }
 
-function resultOf({ decision: { verdict, basis, enforced }, state }: PackedDecision): Html {
+function resultOf({ decision: { verdict, basis, enforced, findings }, state }: PackedDecision): Html {
   if (state !== 'valid')
     return state === 'invalid' ? mark('deny', 'invalid record') : mark('error', 'revoked');
   if (verdict === 'deny' && !enforced) return mark('warn', 'denial not enforced');
-  if (basis === 'policy') return mark(verdict, VERDICTS[verdict]);
-  return mark(basis === 'waiver' ? 'waived' : 'warn', `allowed by ${basis}`);
+  if (verdict !== 'allow') return mark(verdict, VERDICTS[verdict]);
+  if (basis !== 'policy') return mark(basis === 'waiver' ? 'waived' : 'warn', `allowed by ${basis}`);
+  if (findings.some(({ exemption }) => exemption !== undefined)) return mark('warn', 'allowed by exemption');
+  return findings.some(({ wouldDeny }) => wouldDeny)
+    ? mark('warn', 'denial not enforced')
+    : mark(verdict, VERDICTS[verdict]);
 }
 
 function verifySection({ isSigned, example: { decision, key } }: PackContents): Html {

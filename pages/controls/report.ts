@@ -113,9 +113,10 @@ export const TERMS = section(
     ['Finding', 'A violation of a rule by an object.'],
     ['Denial', 'A change that was stopped.'],
     ['Waiver', 'A finding that was accepted by a signed exception with an end date.'],
+    ['Exemption', 'An exception in the configuration, with a reason and an end date. Nobody signs it.'],
     [
       'Let through',
-      'A finding that was neither stopped nor waived: a warning, an emergency override (break-glass), or a finding of an audit.',
+      'A finding that was neither stopped nor waived: a warning, an exemption, an emergency override (break-glass), or a finding of an audit.',
     ],
   ]),
 );

@@ -61,7 +61,11 @@ function answerPart(answer: Answer, prefix: string, isOnly: boolean): Html {
     stepsPart(found),
     rulesPart(answer, found),
     titled('By object', 'The lines, and what is wrong there.', objectsList(found)),
-    titled('Let through', 'Found by rules that only watch, or signed for by people.', objectsList(waived, 0)),
+    titled(
+      'Let through',
+      'Found by rules that only watch, exempted by the Project, or signed for by people.',
+      objectsList(waived, 0),
+    ),
     proofPart(answer),
   ]}
 </article>`;

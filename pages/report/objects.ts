@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { placeToEdit } from '../../engine/place.ts';
 import { type Html, html, type Part } from '../html.ts';
 import { mark, severityMark } from '../marks.ts';
 import { fold } from '../page.ts';
 import { type Arranged, placeText, type Spot } from './arranged.ts';
 import { excerptOf, type Lines } from './excerpt.ts';
+import { exemptionsIn, exemptionText } from './exemptions.ts';
 import { byRule, type Group } from './places.ts';
 import { capitalised, objectName, plural } from './words.ts';
 
@@ -69,14 +71,15 @@ function sourceOf(group: Group, lines: Lines): Html {
 /** The findings of one rule at one place, and its fix once. */
 function problemOf(group: Group): Html {
   const [{ rule, severity, result, remedy, waiver }] = group;
+  const exempt = exemptionsIn(group).map((one) => html`<br>${capitalised(exemptionText(one))}`);
   const kind = {
     fail: severityMark(severity),
     warn: mark('warn', 'warns'),
     error: mark('error', 'error'),
-    skip: mark('waived', waiver === undefined ? 'skipped' : 'waived'),
+    skip: mark('waived', waiver !== undefined ? 'waived' : exempt.length > 0 ? 'exempt' : 'skipped'),
   }[result];
   const signed = waiver === undefined ? '' : html`<br>Signed for in <code>sha256:${waiver}</code>`;
   return html`<div class="problem"><h3>${group.map(({ message }) => html`<span>${capitalised(message)}</span>`)}</h3>${kind}<p>${
     remedy === undefined ? '' : html`<b>Fix:</b> ${remedy} `
-  }<code>${rule}</code>${signed}</p></div>`;
+  }<code>${rule}</code>${signed}${exempt}</p></div>`;
 }

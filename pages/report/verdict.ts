@@ -33,10 +33,11 @@ function meaning({ decision, paths, skipped }: Answer): Part {
     return html`The check of ${subject} did not finish, so nothing may be deployed${target}. An error is never an allow.`;
   if (verdict === 'deny')
     return html`Nothing in ${subject} may be deployed${target} until the failures are fixed.${left}`;
+  const isExempt = decision.findings.some(({ exemption }) => exemption !== undefined);
   const signed = {
     waiver: ' The rules alone would deny it. People signed for the exceptions below.',
     'break-glass': ' The rules alone would deny it. It was let through by break-glass.',
-    rules: '',
+    rules: isExempt ? ' The rules alone would deny it. The Project exempts the findings below.' : '',
   }[basis ?? 'rules'];
   return html`Everything in ${subject} may be deployed${target}.${signed}${left}`;
 }

@@ -32,6 +32,7 @@ export function summaryOf({ verdict, findings, evaluated }: ReportedDecision): s
     findings.filter((finding) => finding.result === result);
   const [failures, errors, warnings] = [of('fail'), of('error'), of('warn')];
   const waived = findings.filter(({ result, waiver }) => result === 'skip' && waiver !== undefined).length;
+  const exempt = findings.filter(({ exemption }) => exemption !== undefined).length;
   const parts = [
     ...(errors.length === 0 ? [] : [plural(errors.length, 'error')]),
     ...(failures.length === 0
@@ -40,6 +41,7 @@ export function summaryOf({ verdict, findings, evaluated }: ReportedDecision): s
     ...(verdict === 'allow' ? [`${plural(objects, 'object')} checked against ${plural(rules, 'rule')}`] : []),
     ...(warnings.length === 0 ? [] : [plural(warnings.length, 'warning')]),
     ...(waived === 0 ? [] : [`${waived} waived`]),
+    ...(exempt === 0 ? [] : [`${exempt} exempt`]),
   ];
   return parts.length === 0 ? 'nothing was checked' : parts.join(', ');
 }

@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { type Finding, objectId } from '../../../engine/index.ts';
+import { exemptionText } from '../../../pages/report/exemptions.ts';
 import { oneLine } from '../../escape/log.ts';
 import { placeOf, settingOf } from '../../escape/place.ts';
 import { COLOURS, DIM, type Paint } from './paint.ts';
 
-/** `path:line:col: result: message [rule]`, and below it the object, the signed statement and the remedy. */
+/** `path:line:col: result: message [rule]`, and below it the object, the signed statement or exemption, and the remedy. */
 export function findingLines(finding: Finding, paint: Paint): readonly string[] {
   const place = placeOf(finding.location);
   const message = oneLine(finding.message);
   const head = `${place}${paint(COLOURS[finding.result], finding.result)}: ${message} [${oneLine(finding.rule)}]`;
   const setting = finding.location && settingOf(finding.location);
   const object = paint(DIM, `    ${subjectOf(finding)}${setting === undefined ? '' : ` (${setting})`}`);
-  const { waiver } = finding;
+  const { waiver, exemption } = finding;
   const signed = waiver === undefined ? [] : [`    ${signedBy(finding.result)} sha256:${waiver}`];
   return [
     head,
     object,
     ...signed,
+    ...(exemption === undefined ? [] : [`    ${oneLine(exemptionText(exemption))}`]),
     ...(finding.remedy === undefined ? [] : [`    hint: ${oneLine(finding.remedy)}`]),
   ];
 }

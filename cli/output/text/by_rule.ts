@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // One block for each rule: how many objects it is about, the first places, and how to mend it.
+
 import type { Finding } from '../../../engine/index.ts';
+import { countedText, exemptionsIn } from '../../../pages/report/exemptions.ts';
 import { placeOf } from '../../escape/place.ts';
 import type { RuleGroup } from '../groups.ts';
 import { signedBy, subjectOf } from './by_object.ts';
@@ -63,6 +65,7 @@ function blockOf(group: RuleGroup, most: number, paint: Paint): Shown {
       ...places,
       ...(left > 0 ? [paint(DIM, `    … and ${left} more`)] : []),
       ...signedLines(group),
+      ...exemptionsIn(findings).flatMap((one) => wrap(countedText(one), 4)),
       ...(isOneFix ? fixLines(remedy, 4) : []),
     ],
   };

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The report for people. A few findings are printed one after the other, each with its object and remedy. More findings are grouped
 // by rule, and by default the report fits a screen.
+
 import type { Decision, Finding } from '../../../engine/index.ts';
+import { countedText, exemptionsIn } from '../../../pages/report/exemptions.ts';
 import type { ReportFrame } from '../frame.ts';
 import { byRank, groupByRule, type RuleGroup } from '../groups.ts';
 import { byPlace } from '../place_order.ts';
@@ -11,6 +13,7 @@ import { DEFAULT_LAYOUT, type TextLayout } from './layout.ts';
 import { type Paint, paintFor } from './paint.ts';
 import { endOf } from './summary.ts';
 import { tableOf } from './table.ts';
+import { wrap } from './wrap.ts';
 
 /** So many findings are read at a glance. */
 const FEW = 5;
@@ -26,13 +29,24 @@ export function textReport(decision: Decision, frame: ReportFrame): string {
   );
   if (shown.length > FEW) return text(grouped(findings, { shown, layout, paint, last }));
   const sorted = [...shown].sort((a, b) => byRank(a, b) || byPlace(a, b));
-  return text([...each(sorted, paint), ...notShown(findings.length - shown.length), last]);
+  return text([
+    ...each(sorted, paint),
+    ...exemptLines(findings, shown),
+    ...notShown(findings.length - shown.length),
+    last,
+  ]);
 }
 
 const text = (lines: readonly string[]): string => [...lines, ''].join('\n');
 
 const each = (findings: readonly Finding[], paint: Paint): readonly string[] =>
   findings.flatMap((finding) => findingLines(finding, paint));
+
+/** The exemptions of the findings that are left out. A short report must still say why it allows. */
+function exemptLines(findings: readonly Finding[], shown: readonly Finding[]): readonly string[] {
+  const listed = new Set(shown);
+  return exemptionsIn(findings.filter((one) => !listed.has(one))).flatMap((one) => wrap(countedText(one), 0));
+}
 
 const notShown = (count: number): readonly string[] =>
   count === 0
@@ -59,13 +73,15 @@ function grouped(
   const groups = groupByRule(shown);
   const table = tableOf(groups, layout, paint);
   const next = layout.next(groups);
-  const room = layout.lines - table.length - next.length - FIXED_LINES;
+  const exempt = exemptLines(findings, shown);
+  const room = layout.lines - table.length - exempt.length - next.length - FIXED_LINES;
   const blocks = layout.isWhole ? allBlocks(groups, paint) : inTurn(groups, room, paint);
   return [
     ...blocks.lines,
     ...(blocks.lines.length > 0 ? [''] : []),
     ...table,
     '',
+    ...exempt,
     ...notShown(findings.length - blocks.findings),
     last,
     ...next,

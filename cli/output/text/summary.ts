@@ -27,12 +27,15 @@ function summary(decision: Decision, paint: Paint, files: Skipped | undefined): 
   const waived = decision.findings.filter(
     ({ waiver, result }) => waiver !== undefined && result === 'skip',
   ).length;
+  const exempt = decision.findings.filter(({ exemption }) => exemption !== undefined).length;
+  const skipped = count('skip') - waived - exempt;
   const parts = [
     plural(count('fail'), 'failure'),
     plural(count('warn'), 'warning'),
     ...(count('error') > 0 ? [plural(count('error'), 'error')] : []),
-    ...(count('skip') > waived ? [`${count('skip') - waived} skipped`] : []),
+    ...(skipped > 0 ? [`${skipped} skipped`] : []),
     ...(waived > 0 ? [`${waived} waived`] : []),
+    ...(exempt > 0 ? [`${exempt} exempt`] : []),
     ...(decision.basis === 'break-glass' ? ['let through by break-glass'] : []),
   ];
   const { objects, rules } = decision.evaluated;

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { Assessment } from '../../../pages/controls/assessment.ts';
+import { countedText } from '../../../pages/report/exemptions.ts';
 import { csvLine } from '../../escape/csv.ts';
 
 const HEAD =
-  'framework,from,to,project,environment,control,title,status,reason,objects,denials,waivers,letThrough,rules,unusedRules,processes,notCovered';
+  'framework,from,to,project,environment,control,title,status,reason,objects,denials,waivers,letThrough,rules,unusedRules,processes,notCovered,exemptions';
 
 /** One line for each control in each environment. */
 export function controlsCsv({ framework, from, to, environments }: Assessment): string {
@@ -22,6 +24,7 @@ export function controlsCsv({ framework, from, to, environments }: Assessment): 
         codes(false),
         control.processes.map(({ name }) => name).join(' '),
         control.notCovered ?? '',
+        (control.exemptions ?? []).map(countedText).join(' | '),
       ]);
     }),
   );

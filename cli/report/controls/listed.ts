@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The index of an evidence pack, which leads from controls to rules to decisions.
 
+import { exemptionsIn } from '../../../pages/report/exemptions.ts';
 import type { Recorded } from '../../ledger/recorded.ts';
 import { indexOf, isMeant } from '../population.ts';
 import type { KnownRules } from '../rules.ts';
@@ -23,11 +24,13 @@ export interface ControlEvidence {
 
 /** One decision as the index lists it. */
 export const listed = (record: Recorded): object => {
-  const { id, time, phase, verdict, basis, scope, policies, requester } = record.decision;
+  const { id, time, phase, verdict, basis, scope, policies, requester, findings } = record.decision;
+  const exemptions = exemptionsIn(findings);
   return {
     ...{ id, time, phase, verdict, basis, entry: indexOf(record), record: `records/${id}/record.json` },
     ...(scope.environment === undefined ? {} : { environment: scope.environment }),
     ...(requester === undefined ? {} : { requester }),
+    ...(exemptions.length === 0 ? {} : { exemptions }),
     policies: policies.map(({ name, digest }) => ({ name, digest: digest.sha256 })),
   };
 };

@@ -8,6 +8,7 @@ import type {
   EnvironmentAssessment,
 } from '../../../pages/controls/assessment.ts';
 import { environmentName, tallyOf, UNRECORDED } from '../../../pages/controls/words.ts';
+import { countedText } from '../../../pages/report/exemptions.ts';
 import { jsonText } from '../../escape/json.ts';
 import { oneLine } from '../../escape/log.ts';
 import { markdownText } from '../../escape/markdown.ts';
@@ -80,6 +81,7 @@ function observationOf(control: ControlAssessment, seed: string, collected: stri
       ...propsOf({ control: id, status, objects: judged, denials, waivers, 'let-through': letThrough }),
       ...control.rules.flatMap(({ code, isUsed }) => propsOf({ [isUsed ? 'rule' : 'unused-rule']: code })),
       ...control.processes.flatMap(({ name }) => propsOf({ process: name })),
+      ...(control.exemptions ?? []).flatMap((one) => propsOf({ exemption: countedText(one) })),
       ...control.causes.flatMap((decision) => propsOf({ decision })),
     ],
     methods: ['TEST'],

@@ -3,7 +3,7 @@
 
 import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
 import { plural } from '../../../pages/report/words.ts';
-import { isStopped } from './observed.ts';
+import { isStopped, NOTES } from './observed.ts';
 
 type Test = (decision: DecisionPredicate) => boolean;
 
@@ -14,6 +14,8 @@ interface Process {
   readonly isFollowed: Test;
   /** Whether this process stopped a denied change. */
   readonly isCause: Test;
+  /** Whether a change that followed the process still had findings that nobody signed for. */
+  readonly hasWarnings?: Test;
 }
 
 const isChange: Test = ({ phase }) => phase !== 'audit';
@@ -38,9 +40,13 @@ const PROCESSES = new Map<string, Process>([
       isFollowed: ({ verdict, basis, passed, findings }) =>
         verdict === 'allow' &&
         basis !== 'break-glass' &&
+        findings.every(({ exemption, wouldDeny }) => exemption === undefined && wouldDeny === undefined) &&
         (Object.values(passed).some((count) => count > 0) ||
           findings.some(({ rule }) => Object.hasOwn(passed, rule))),
       isCause: () => true,
+      hasWarnings: ({ findings, omittedFindings = [] }) =>
+        omittedFindings.length > 0 ||
+        findings.some(({ rule, waiver }) => waiver === undefined && !NOTES.includes(rule)),
     },
   ],
   [
@@ -108,10 +114,12 @@ export function assessProcess(name: string, decisions: readonly DecisionPredicat
   const allowed = concerned.filter((decision) => !isStopped(decision));
   const missed = allowed.filter((decision) => !known.isFollowed(decision));
   const share = `${(allowed.length - missed.length).toLocaleString('en-US')} of ${plural(allowed.length, change)}`;
+  const warned = allowed.filter((one) => known.isFollowed(one) && known.hasWarnings?.(one) === true).length;
+  const limit = warned === 0 ? '' : `, ${warned.toLocaleString('en-US')} of them with warnings`;
   return {
     name,
     isShown: allowed.length > 0 && missed.length === 0,
-    reason: allowed.length === 0 ? `no ${change} was recorded` : `${share} had ${requirement}`,
+    reason: allowed.length === 0 ? `no ${change} was recorded` : `${share} had ${requirement}${limit}`,
     concerned,
     denied: concerned.filter(isStopped).filter(known.isCause),
     missed,

@@ -8,6 +8,7 @@ import {
   type RuleAssessment,
   statusOfAll,
 } from '../../../pages/controls/assessment.ts';
+import { type CountedExemption, exemptionsIn } from '../../../pages/report/exemptions.ts';
 import { plural } from '../../../pages/report/words.ts';
 import { isWaived } from '../waived.ts';
 import type { MappedControl } from './mapping.ts';
@@ -72,6 +73,7 @@ export function assessControl(
   ];
   const status = statusOfAll(conclusions);
   const deciding = conclusions.filter((one) => one.status === status);
+  const exemptions = exemptionsOf(control, rows);
   return {
     id: control.id,
     title: control.title,
@@ -81,8 +83,19 @@ export function assessControl(
     ...figuresOf(rows, processes, facts),
     rules,
     processes: processes.map(({ name, isShown, reason }) => ({ name, isShown, reason })),
+    ...(exemptions.length === 0 ? {} : { exemptions }),
     causes: [...new Set(deciding.flatMap(({ causes = [] }) => causes))].slice(0, MOST_CAUSES),
   };
+}
+
+/** An exemption is not signed, so its findings count as let through. The control names it, to explain that gap. */
+function exemptionsOf(
+  { codes, processes }: MappedControl,
+  rows: readonly CountedDecision[],
+): readonly CountedExemption[] {
+  const isAboutAllRules = processes.includes('policy-checks');
+  const findings = rows.flatMap(({ decision }) => (isStopped(decision) ? [] : decision.findings));
+  return exemptionsIn(findings.filter(({ rule }) => isAboutAllRules || codes.includes(rule)));
 }
 
 const gap = (reason: string, rows: readonly CountedDecision[] = []): Conclusion => ({

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { Assessment, EnvironmentAssessment } from '../../../pages/controls/assessment.ts';
 import { environmentName, periodOf, tallyOf, UNRECORDED } from '../../../pages/controls/words.ts';
+import { countedText } from '../../../pages/report/exemptions.ts';
 import { plural } from '../../../pages/report/words.ts';
 import { oneLine } from '../../escape/log.ts';
 
@@ -40,9 +42,12 @@ function environmentLines(environment: EnvironmentAssessment): readonly string[]
     '',
     `${oneLine(environmentName(environment))}: ${tallyOf(controls)}, from ${plural(decisions, 'decision')}`,
     row('status', 'control', COLUMNS, ''),
-    ...controls.flatMap(({ id, title, status, reason, judged, denials, waivers, causes: [cause] }) => [
-      row(status, id, [judged, denials, waivers], title),
-      `${' '.repeat(20)}${oneLine(reason)}${cause === undefined ? '' : ` (first: ${oneLine(cause)})`}`,
-    ]),
+    ...controls.flatMap(
+      ({ id, title, status, reason, judged, denials, waivers, causes: [cause], exemptions = [] }) => [
+        row(status, id, [judged, denials, waivers], title),
+        `${' '.repeat(20)}${oneLine(reason)}${cause === undefined ? '' : ` (first: ${oneLine(cause)})`}`,
+        ...exemptions.map((one) => `${' '.repeat(20)}${oneLine(countedText(one))}`),
+      ],
+    ),
   ];
 }

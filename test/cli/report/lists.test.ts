@@ -80,6 +80,8 @@ describe('CSV', () => {
         column: '11',
         controls: 'cis:5.2.8',
         waiver: '',
+        exemption: '',
+        exemptUntil: '',
       },
     ]);
   });
