@@ -47,9 +47,10 @@ export interface AuditQuestion {
  */
 export async function auditLedger({ reader, since, onProgress }: AuditQuestion): Promise<Audit> {
   const { rows, origin, publicKey } = reader;
+  // Servers may append meanwhile. The size is read first, so that the checkpoint covers every entry that was counted.
+  const entries = await rows.size();
   const newest = await rows.lastCheckpoint();
   const size = newest?.size ?? 0;
-  const entries = await rows.size();
   const walk = await walkRows(rows, Math.max(size, entries), onProgress);
   const read = newest === undefined ? undefined : readCheckpoint(newest.note);
   // The ledger stores a hash of each row. If these hashes give the signed root, they are genuine, and each row can be compared with its hash.
@@ -127,7 +128,10 @@ async function treeFaults(
   const tree = growingTree();
   let [checkpoints, covered, isWhole] = [0, 0, true];
   for (let after = 0; ; ) {
-    const stored = await rows.checkpointsAfter(after, CHECKPOINTS_AT_ONCE);
+    // A larger checkpoint than the newest one was signed after this audit began.
+    const stored = (await rows.checkpointsAfter(after, CHECKPOINTS_AT_ONCE)).filter(
+      (one) => one.size <= size,
+    );
     if (stored.length === 0) return { checkpoints, faults };
     for (const { size: to, note } of stored) {
       const read = readCheckpoint(note);

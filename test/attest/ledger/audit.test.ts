@@ -176,3 +176,28 @@ describe('an audit', () => {
     expect((await audit(cut, checkpoints[5])).faults).toEqual([{ what: 'rewritten', size: 6 }]);
   });
 });
+
+describe('a ledger that grows during its audit', () => {
+  it.each(['size', 'lastCheckpoint'] as const)(
+    'has no fault if an entry is added after %s was read',
+    async (step) => {
+      const directory = tampered();
+      const rows = openFileRows(directory);
+      const reader = await openReader(rows);
+      const grow = async <T>(answer: T): Promise<T> => {
+        const ledger = open(directory);
+        await appendTo(ledger, signer, statementBytes({ predicate: { verdict: 'allow' } }));
+        await ledger.close();
+        return answer;
+      };
+      const growing =
+        step === 'size'
+          ? { ...rows, size: () => rows.size().then(grow) }
+          : { ...rows, lastCheckpoint: () => rows.lastCheckpoint().then(grow) };
+      const { faults, entries, size } = await auditLedger({ reader: { ...reader, rows: growing } });
+      await rows.close();
+      const count = step === 'size' ? COUNT + 1 : COUNT;
+      expect({ faults, entries, size }).toEqual({ faults: [], entries: count, size: count });
+    },
+  );
+});
