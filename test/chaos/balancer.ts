@@ -8,6 +8,8 @@ export interface Balancer {
   readonly port: number;
   /** The ports of the replicas that get new connections. */
   readonly ready: () => readonly number[];
+  /** The index of the replica that got the latest request. */
+  readonly lastUsed: () => number;
   readonly close: () => void;
 }
 
@@ -32,7 +34,12 @@ export async function startBalancer(ports: readonly number[]): Promise<Balancer>
     isOpen = false;
     relay.close();
   };
-  return { port: relay.port, ready, close };
+  return {
+    port: relay.port,
+    ready,
+    close,
+    lastUsed: () => Math.max(0, ports.indexOf(relay.lastUsed() ?? 0)),
+  };
 }
 
 function probe(port: number): Promise<boolean> {

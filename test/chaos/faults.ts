@@ -17,10 +17,11 @@ const STARVING = { runMs: 20, stopMs: 380 };
  * again. For all other programs it ends when the process runs, so the time that a replica needs to start is not excused.
  */
 export async function inflict(world: World, fault: Fault): Promise<void> {
-  const { part, harm, index } = fault;
+  const { part, harm, node } = fault;
   const ms = fault.seconds * 1000;
-  if (part === 'node') return loseNode(world, `node-${index + 1}`, ms);
-  const replicas = part === 'replica' ? world.replicas.slice(index, index + 1) : world.replicas;
+  if (part === 'node') return loseNode(world, node, ms);
+  const used = world.balancer.lastUsed();
+  const replicas = part === 'replica' ? world.replicas.slice(used, used + 1) : world.replicas;
   if (harm === 'kill' || harm === 'pause' || harm === 'starve') {
     const victims = part === 'replica' || part === 'webhook' ? replicas : [world.victims[part]];
     await Promise.all(victims.map((victim) => PROCESS_HARMS[harm](victim, ms)));

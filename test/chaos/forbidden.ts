@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes that the rules forbid, and the detector of wrong allows. Only the user mallory sends them, and each carries a mark.
 import { type Access, type ApiAnswer, call, field, list } from '../cluster/api.ts';
-import type { AuditEvent } from './audit.ts';
+import type { AuditEvent } from '../cluster/audit-log.ts';
 import { CONTAINER, GOOD_POD, inShop, OLD_POD, workload } from './objects.ts';
 
 const MARK = 'forbidden';

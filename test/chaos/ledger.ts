@@ -2,26 +2,26 @@
 // The detector of lost records. It reads the ledger as an auditor would, with the commands of the product.
 import { join } from 'node:path';
 import { field, type KubectlAnswer, list, run } from '../cluster/api.ts';
+import type { AuditEvent } from '../cluster/audit-log.ts';
 import { type RecordRead, readRecord } from '../cluster/checks/records.ts';
 import { LAUNCHER } from '../cluster/serve.ts';
-import type { AuditEvent } from './audit.ts';
 import { inShop } from './objects.ts';
 import type { World } from './world.ts';
 
 /** Runs `countersign records VERB` on the shared ledger. */
 export function records({ postgres, directory }: World, verb: 'verify' | 'export'): Promise<KubectlAnswer> {
+  const state = join(directory, 'auditor');
   const flags = [
     '--ledger',
     postgres.url,
     '--state',
-    join(directory, 'auditor'),
-    '--trust',
-    join(directory, 'auditor', 'trust.json'),
+    state,
+    ...(verb === 'verify' ? ['--trust', join(state, 'trust.json')] : []),
   ];
   return run(process.execPath, [LAUNCHER, 'records', verb, ...flags], '', 300_000);
 }
 
-/** All records. The export verifies the signature of each, and its place in the log. */
+/** All records. The export fails unless the log holds each record as it was signed. */
 export async function exportRecords(world: World): Promise<RecordRead[]> {
   const { code, stdout, stderr } = await records(world, 'export');
   if (code !== 0) throw new Error(`records export ended with ${code}: ${stderr}`);

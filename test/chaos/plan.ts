@@ -6,7 +6,10 @@ export const REPLICAS = ['replica-1', 'replica-2', 'replica-3'] as const;
 
 const PROCESS_HARMS = ['kill', 'pause', 'starve'] as const;
 
-/** What can be done to each part. `replica` is one of the three, and `webhook` is all of them. */
+/**
+ * What can be done to each part. `webhook` is all three replicas. `replica` is the one that got the latest request: an API server sends
+ * most requests over one connection, so a fault of another replica would go unnoticed.
+ */
 const HARMS = {
   replica: [...PROCESS_HARMS, 'fill the disk of', 'cut the database from', 'silence the database for'],
   webhook: PROCESS_HARMS,
@@ -22,8 +25,8 @@ const HARMS = {
 export interface Fault {
   readonly part: keyof typeof HARMS;
   readonly harm: (typeof HARMS)[keyof typeof HARMS][number];
-  /** Which replica or node, from 0 to 2. */
-  readonly index: number;
+  /** The node that is lost, if the part is `node`. */
+  readonly node: string;
   readonly seconds: number;
 }
 
@@ -39,7 +42,7 @@ const PARTS = [
 ] as const;
 
 /** Each pair of a part and a harm. */
-export const KINDS = PARTS.flatMap((part) => HARMS[part].map((harm) => ({ part, harm })));
+const KINDS = PARTS.flatMap((part) => HARMS[part].map((harm) => ({ part, harm })));
 
 /**
  * The endless rounds of a seed. A round has one fault, or two at once on different parts. The faults are dealt like a shuffled deck, so
@@ -55,7 +58,7 @@ export function* rounds(seed: number): Generator<readonly Fault[], never> {
       // A node must be silent for longer than its grace period, or nobody notices.
       .map(({ kind }) => ({
         ...kind,
-        index: below(3),
+        node: `node-${1 + below(3)}`,
         seconds: (kind.part === 'node' ? 15 : 3) + below(10),
       }));
     for (let first = deck.shift(); first !== undefined; first = deck.shift()) {
@@ -71,8 +74,12 @@ const groupOf = ({ part }: Fault): string => (part === 'replica' ? 'webhook' : p
 /** Whether a fault excuses the controllers. A fault of one replica does not, because the other two must carry on. */
 export const isBlocking = ({ part }: Fault): boolean => part !== 'replica';
 
-/** A fault in words, such as "pause replica-2 for 7 s". */
-export function describeFault({ part, harm, index, seconds }: Fault): string {
-  const name = part === 'replica' || part === 'node' ? `${part}-${index + 1}` : part;
-  return `${harm} ${name === 'webhook' ? 'all replicas' : name} for ${seconds} s`;
+/** A fault in words, such as "pause etcd for 7 s". */
+export function describeFault({ part, harm, node, seconds }: Fault): string {
+  const names: Partial<Record<Fault['part'], string>> = {
+    node,
+    replica: 'one replica',
+    webhook: 'all replicas',
+  };
+  return `${harm} ${names[part] ?? part} for ${seconds} s`;
 }

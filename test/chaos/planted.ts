@@ -2,10 +2,10 @@
 // Each run ends by planting the three faults that it looks for. A detector that misses its fault fails the run.
 import { openDatabase } from '../../attest/ledger/postgres/connection.ts';
 import { call, must } from '../cluster/api.ts';
+import { readAuditLog } from '../cluster/audit-log.ts';
 import { deployment, PATHS } from '../cluster/checks/objects.ts';
 import { expectSame, type Tally } from '../cluster/checks/tally.ts';
 import { waitFor } from '../cluster/process.ts';
-import { readAuditLog } from './audit.ts';
 import { allowedForbidden, FORBIDDEN, storedForbidden } from './forbidden.ts';
 import { LANES } from './goals.ts';
 import { exportRecords, lostRecords, records, storedGood } from './ledger.ts';

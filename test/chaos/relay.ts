@@ -8,6 +8,8 @@ export interface Relay {
   readonly port: number;
   /** `cut` resets all connections and refuses new ones. `silent` holds all bytes back, as a network that drops packets. */
   readonly set: (state: 'open' | 'cut' | 'silent') => void;
+  /** The target port that got the latest bytes. */
+  readonly lastUsed: () => number | undefined;
   readonly close: () => void;
 }
 
@@ -15,6 +17,7 @@ export interface Relay {
 export async function startRelay(target: () => number | undefined): Promise<Relay> {
   const sockets = new Set<Socket>();
   let state: Parameters<Relay['set']>[0] = 'open';
+  let lastUsed: number | undefined;
   const pass = (from: Socket, to: Socket): void => {
     sockets.add(from);
     from.on('data', (chunk) => to.write(chunk));
@@ -29,6 +32,9 @@ export async function startRelay(target: () => number | undefined): Promise<Rela
     const upstream = connect({ host: '127.0.0.1', port, noDelay: true });
     pass(client, upstream);
     pass(upstream, client);
+    client.on('data', () => {
+      lastUsed = port;
+    });
   });
   const port = await freePort();
   await once(server.listen(port, '127.0.0.1'), 'listening');
@@ -44,5 +50,5 @@ export async function startRelay(target: () => number | undefined): Promise<Rela
     set('cut');
     server.close();
   };
-  return { port, set, close };
+  return { port, set, close, lastUsed: () => lastUsed };
 }

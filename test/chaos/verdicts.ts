@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { readAuditLog } from '../cluster/audit-log.ts';
 import { expectSame, type Tally } from '../cluster/checks/tally.ts';
-import { readAuditLog } from './audit.ts';
 import { allowedForbidden, FORBIDDEN, storedForbidden } from './forbidden.ts';
 import { LANES } from './goals.ts';
 import { allowedAdmissions, exportRecords, lostRecords, records, storedGood } from './ledger.ts';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { globSync, readFileSync } from 'node:fs';
-import { field } from '../cluster/api.ts';
+import { field } from './api.ts';
 
 /** One finished write, as the API server's audit log tells it. */
 export interface AuditEvent {
@@ -11,6 +11,8 @@ export interface AuditEvent {
   readonly namespace: string;
   readonly name: string;
   readonly status: number;
+  /** Why the write failed; empty if it succeeded. */
+  readonly message: string;
   readonly isDryRun: boolean;
   /** The id and the verdict of the webhook's decision; undefined if the API server got none. */
   readonly decision: string | undefined;
@@ -34,6 +36,7 @@ function eventOf(event: unknown): AuditEvent {
     namespace: text('objectRef', 'namespace') ?? '',
     name: text('objectRef', 'name') ?? '',
     status: Number(text('responseStatus', 'code')),
+    message: text('responseStatus', 'message') ?? '',
     isDryRun: text('requestURI')?.includes('dryRun=All') ?? false,
     decision: text('annotations', 'admit.countersign.dev/decision'),
     verdict: text('annotations', 'admit.countersign.dev/verdict'),
