@@ -109,7 +109,7 @@ export interface DecisionPredicate {
   readonly id: string;
   readonly phase: Phase;
   readonly verdict: Verdict;
-  /** How strictly the environment enforced its rules. Absent in checks, and in records of versions that did not set `wouldDeny`. */
+  /** How strictly the environment enforced its rules. Absent in checks, without `enforce` and `rules`, and in versions without `wouldDeny`. */
   readonly enforce?: Enforcement;
   readonly enforced: boolean;
   readonly basis: 'policy' | 'waiver' | 'break-glass';

@@ -150,6 +150,8 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
     time: time.toISOString(),
   });
   const { requester, asked } = change;
+  // Records of an environment without such settings stay as earlier versions wrote and read them.
+  const hasEnforcement = Object.keys(rules.enforcement).length > 0;
   const existing = reviewed.flatMap(({ proofs }) => proofs);
   const endsAt = Math.min(stand.endsAt(decision.findings), exemptUntil(decision.findings));
   return {
@@ -161,7 +163,7 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
     ...(asked && { asked }),
     ...(stand.approvalRule && { approvalRule: stand.approvalRule }),
     ...boundsOf(rules.environment, decision, { time, endsAt }),
-    ...(marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),
+    ...(hasEnforcement && marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),
     ...(existing.length > 0 && { existing }),
     ...(rules.keepsInputs && { kept: () => keep({ change, rules, decision, unmapped }) }),
   };

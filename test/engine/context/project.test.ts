@@ -224,9 +224,49 @@ cluster: eu-1
       '4:36 must be equal to one of the allowed values: ["deny","warn","audit"]',
     ],
     [
-      'a namespace with a wildcard',
-      'environments:\n  - {name: a, tier: other, namespaces: ["shop-*"]}',
-      '4:41 must match pattern "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"',
+      'patterns of two environments that cross',
+      'environments:\n  - {name: a, tier: other, namespaces: ["shop-*"]}\n  - {name: b, tier: other, namespaces: ["*-test"]}',
+      '5:41 a namespace can fit both "*-test" and "shop-*" of environment "a"',
+    ],
+    [
+      'a misspelt enforcement',
+      'environments:\n  - {name: a, tier: other, enforce: warning}',
+      '4:28 must be equal to one of the allowed values: ["deny","warn","audit"]',
+    ],
+    [
+      'a date that is never reached',
+      'environments:\n  - {name: a, tier: other, enforce: {mode: warn, denyFrom: 2027-13-01}}',
+      '4:50 "2027-13-01" must be a day of the calendar',
+    ],
+    [
+      'a date that makes nothing stricter',
+      'environments:\n  - {name: a, tier: other, rules: {a.b: {mode: warn, warnFrom: 2027-01-01}}}',
+      '4:54 warnFrom requires "mode: audit"',
+    ],
+    [
+      'dates in the wrong order',
+      'environments:\n  - {name: a, tier: other, enforce: {mode: audit, warnFrom: 2027-02-01, denyFrom: 2027-01-01}}',
+      '4:73 denyFrom must be later than warnFrom',
+    ],
+    [
+      'a selector without values',
+      'environments:\n  - {name: a, tier: other, namespaceSelector: {matchExpressions: [{key: a, operator: In}]}}',
+      '4:67 the operator In requires values',
+    ],
+    [
+      'an exemption of everybody',
+      'exemptions:\n  - {reason: a, until: 2027-01-01}',
+      '4:5 an exemption requires users, kinds, names or namespaces; use "rules" of an environment to relax a rule for everybody',
+    ],
+    [
+      'an exemption without an end',
+      'exemptions:\n  - {reason: a, users: [a]}',
+      "4:5 must have required property 'until'",
+    ],
+    [
+      'an exemption in an unknown environment',
+      'exemptions:\n  - {reason: a, until: 2027-01-01, users: [a], environments: [prod]}',
+      '4:63 there is no environment "prod"',
     ],
     [
       'namespaces that are text',

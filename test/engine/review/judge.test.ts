@@ -4,51 +4,14 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { EngineError } from '../../../engine/error.ts';
-import { type Document, idOf, type JsonObject } from '../../../engine/manifest/index.ts';
+import type { Document, JsonObject } from '../../../engine/manifest/index.ts';
 import type { Policy } from '../../../engine/policy/policy.ts';
-import type { Rule, Style } from '../../../engine/policy/rule.ts';
 import type { RegoValue } from '../../../engine/rego/index.ts';
 import { type Change, type EnvironmentRules, openJudge } from '../../../engine/review/index.ts';
 import { openSchema } from '../../../engine/schema/index.ts';
-import { NO_PARTS } from '../judge.ts';
+import { documentOf, policyOf } from './stubs.ts';
 
 const FACTS = { time: new Date('2026-11-24T12:00:00Z'), id: '019ab500-0000-7000-8000-000000000001' };
-
-type Say = (input: JsonObject) => RegoValue;
-
-/** A policy of one style whose rules are functions of their input; what throws, throws. */
-function policyOf(style: Style, says: Readonly<Record<string, Say>>, part: Partial<Policy> = {}): Policy {
-  const rules = Object.keys(says).map(
-    (code): Rule => ({ code, style, title: code, severity: 'high', controls: [] }),
-  );
-  return {
-    reference: { name: `a ${style} policy`, revision: '', digest: '', sources: '' },
-    styles: [style],
-    rules,
-    parts: NO_PARTS,
-    setData: () => undefined,
-    removeData: () => undefined,
-    evaluate: (_, bytes) => {
-      const input: JsonObject = JSON.parse(Buffer.from(bytes).toString());
-      const results = rules.map((rule) => ({
-        entry: { key: rule.code, path: ['main', rule.code], effect: 'fail' as const, rule },
-        value: says[rule.code]?.(input) ?? [],
-      }));
-      return { results, failures: [] };
-    },
-    ...part,
-  };
-}
-
-const documentOf = (value: JsonObject): Document => ({
-  json: Buffer.from(JSON.stringify(value)),
-  value,
-  id: idOf(value),
-  file: 'admission',
-  line: 1,
-  index: 0,
-  pointer: '',
-});
 
 const bench = (...policies: Policy[]): EnvironmentRules => ({ policies, enforcement: {} });
 const POD = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'a' } };

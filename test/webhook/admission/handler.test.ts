@@ -79,3 +79,41 @@ describe('an admission without a judgement', () => {
     ).rejects.toMatchObject({ code: 'REQUEST_SHAPE' });
   });
 });
+
+describe('an object that a controller makes', () => {
+  const lineage = { owner: '{}' };
+
+  /** Answers with a judge that objects until it gets a lineage. Returns the facts of each judgement, and the verdict. */
+  async function judged(part: Partial<Admission>): Promise<readonly unknown[]> {
+    const seen: unknown[] = [];
+    const allowing = judgingBy({ review: () => judgementOf() });
+    const judge: Admission['judge'] = async (bytes, facts, isWanted) => {
+      const { time: _time, id: _id, ...known } = facts;
+      seen.push(known);
+      const allowed = await allowing(bytes, facts, isWanted);
+      return facts.lineage ? allowed : { ...allowed, verdict: 'deny', madeByController: 'v1/Pod' };
+    };
+    const { outcome } = await answer([], { judge, ...part });
+    return [...seen, outcome.verdict];
+  }
+
+  it('is judged again with its owner, in the same environment', async () => {
+    const placement = { environment: 'gold' };
+    expect(await judged({ lineage: async () => lineage, place: async () => placement })).toEqual([
+      { placement },
+      { placement, lineage },
+      'allow',
+    ]);
+  });
+
+  it('stays denied if its owner cannot be read, or if the server has no way to its cluster', async () => {
+    expect(await judged({ lineage: async () => undefined })).toEqual([{}, 'deny']);
+    expect(await judged({})).toEqual([{}, 'deny']);
+  });
+
+  it('is refused if its environment cannot be found', async () => {
+    const place = (): Promise<never> =>
+      Promise.reject(new WebhookError('NAMESPACE_UNKNOWN', 'the list is missing'));
+    expect(await judged({ place })).toEqual(['error']);
+  });
+});

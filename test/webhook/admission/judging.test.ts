@@ -2,7 +2,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Change, Judgement } from '../../../engine/index.ts';
 import { type Judged, type JudgingFacts, judgeBody } from '../../../webhook/admission/judging.ts';
-import { ID, judgementOf, NOW, reviewOf } from '../harness.ts';
+import { finding, ID, judgementOf, NOW, POD, reviewOf } from '../harness.ts';
 
 const KEPT = { digest: '4'.repeat(64), bytes: new TextEncoder().encode('{}'), because: [] };
 const time = NOW.toISOString();
@@ -38,6 +38,8 @@ describe('an admission that is judged', () => {
     expect(rest).toEqual({
       review: {
         uid: 'u-1',
+        username: 'alice',
+        version: 'v1',
         operation: 'CREATE',
         group: '',
         kind: 'Pod',
@@ -90,5 +92,40 @@ describe('what was evaluated', () => {
       false,
       0,
     ]);
+  });
+});
+
+describe('a pod that breaks a rule', () => {
+  const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'u-2' };
+  const object = { ...POD, metadata: { ...POD.metadata, ownerReferences: [{ ...owner, controller: true }] } };
+  const userInfo = { username: 'system:serviceaccount:kube-system:replicaset-controller' };
+  const findings = [
+    finding({ rule: 'a.denies' }),
+    finding({ rule: 'b.warns', result: 'warn', wouldDeny: true }),
+    finding({ rule: 'c.old', result: 'warn', inherited: true }),
+  ];
+  const denied = judgementOf({ verdict: 'deny', findings });
+
+  it('asks for its owner if its controller creates it, and lists the rules for metrics', () => {
+    const { judged } = judge(denied, {}, { object, userInfo });
+    expect([judged.madeByController, judged.review.owner, judged.decision.rules]).toEqual([
+      'v1/Pod',
+      owner,
+      { denied: ['a.denies'], wouldDeny: ['b.warns'], existing: ['c.old'] },
+    ]);
+  });
+
+  it('does not if a person creates it, if it is updated, or if there is no verdict', () => {
+    const all = [
+      judge(denied, {}, { object }),
+      judge(
+        denied,
+        {},
+        { object, userInfo, operation: 'UPDATE', oldObject: { ...object, metadata: { uid: 'u-3' } } },
+      ),
+      judge(judgementOf({ verdict: 'error', findings }), {}, { object, userInfo }),
+    ];
+    expect(all.map(({ judged }) => judged.madeByController)).toEqual([undefined, undefined, undefined]);
+    expect(all.map(({ judged }) => judged.review.objectUid)).toEqual([undefined, 'u-3', undefined]);
   });
 });

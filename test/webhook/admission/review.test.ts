@@ -38,6 +38,8 @@ describe('an AdmissionReview', () => {
     const { change } = review;
     expect(review).toEqual({
       uid: 'u-1',
+      username: 'alice',
+      version: 'v1',
       operation: 'CREATE',
       group: '',
       kind: 'Pod',
