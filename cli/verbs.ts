@@ -44,6 +44,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'serve the Kubernetes webhook',
     load: async () => (await import('./serve/serve.ts')).serve,
   },
+  rollout: {
+    task: 'clusters',
+    summary: 'show by team what deny would refuse',
+    load: async () => (await import('./rollout/rollout.ts')).rollout,
+  },
   approve: {
     task: 'people',
     summary: 'approve a change, a waiver or a lock',
