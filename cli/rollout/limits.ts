@@ -10,8 +10,8 @@ const GAPS: Readonly<Record<Gap, (seen: EnvironmentRollout['seen']) => string>> 
     `the records begin on ${dateOf(first)}, so they cover only a part of the period: wait, or lower --days`,
   'new-rules': () =>
     'some rules were added during the period, so they have seen only a part of it: wait, or lower --days',
-  'earlier-version': ({ earlierVersion }) =>
-    `an earlier version of Countersign wrote ${plural(earlierVersion, 'record')}, without marking what would be denied: use countersign replay --instead for these`,
+  'earlier-version': ({ unmarkedFindings }) =>
+    `the records of ${plural(unmarkedFindings, 'finding')} do not say whether they would deny, because they are from an earlier version or from before "enforce" was set: wait, or try countersign replay --instead`,
   'omitted-findings': ({ omittedFindings }) =>
     `records count ${plural(omittedFindings, 'more finding')} without naming their objects: countersign audit --all lists them`,
 };

@@ -48,9 +48,11 @@ export async function readPeriod(
   const unmapped = new Map<string, number>();
   const setting = { lists, today: to.toISOString().slice(0, 10) };
   // There is no upper limit, because the clock of a server may be ahead of this one.
-  const query = { terms: termsFor(['admission', 'audit'], names), from: from.getTime(), limit: PAGE };
-  for await (const decisions of pagesOf(search, query))
-    for (const decision of decisions) {
+  const query = { terms: termsFor(['admission', 'audit'], names), from: from.getTime() };
+  for await (const rows of search.candidates(query))
+    for (const { payload } of rows) {
+      const decision = readDecision(payload);
+      if (!isAsked(decision, names, from)) continue;
       const namespace = unmappedNamespace(decision);
       if (namespace !== undefined) {
         unmapped.set(namespace, (unmapped.get(namespace) ?? 0) + 1);
@@ -68,21 +70,18 @@ export async function readPeriod(
   return { environments, before, unmapped };
 }
 
+/** The index only suggests records, so each one is compared with the question. */
+const isAsked = ({ phase, scope, time }: DecisionPredicate, names: readonly string[], from: Date): boolean =>
+  phase !== 'check' &&
+  Date.parse(time) >= from.getTime() &&
+  (names.length === 0 || names.some((name) => name === scope.environment));
+
 const withoutRules = (decision: DecisionPredicate, codes: readonly string[]): DecisionPredicate => ({
   ...decision,
   findings: decision.findings.filter(({ rule }) => !codes.includes(rule)),
   omittedFindings: (decision.omittedFindings ?? []).filter(({ rule }) => !codes.includes(rule)),
   passed: Object.fromEntries(Object.entries(decision.passed).filter(([rule]) => !codes.includes(rule))),
 });
-
-async function* pagesOf(search: Search, query: Query): AsyncGenerator<readonly DecisionPredicate[], void> {
-  let page = await search.page(query);
-  for (;;) {
-    yield page.rows.map(({ payload }) => readDecision(payload));
-    if (page.next === undefined) return;
-    page = await search.page({ ...query, before: page.next });
-  }
-}
 
 /** The index cannot find records without an environment, so one page of all records is searched for them. */
 async function lastBefore(

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The report of a rollout, as every format shows it.
+
 import type { KeptInputs } from '../../attest/index.ts';
 import { bytewise, type ExemptionUsed } from '../../engine/decide/finding.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { exemptionsIn } from '../../pages/report/exemptions.ts';
 import type { Span } from '../ledger/recorded.ts';
+import { sum } from '../report/controls/observed.ts';
 import { metadataIn } from './metadata.ts';
 import type { Period } from './read.ts';
 import { type RuleSources, type RuleSummary, summariseRules } from './rules.ts';
@@ -39,6 +41,7 @@ export interface EnvironmentRollout {
     readonly workloads: number;
     readonly withoutInputs: number;
     readonly omittedFindings: number;
+    readonly unmarkedFindings: number;
   };
   readonly teams: readonly Team[];
   readonly rules: readonly RuleSummary[];
@@ -100,10 +103,7 @@ function environmentOf(
   const { teams, ...counted } = teamsOf(seen.sightings, metadataIn(inputs, teamLabel));
   const workloads = teams.flatMap((team) => team.workloads);
   const isWatched = (code: string): boolean =>
-    seen.sightings.length > 0 &&
-    seen.counts.earlierVersion === 0 &&
-    before !== undefined &&
-    Object.hasOwn(before.passed, code);
+    seen.sightings.length > 0 && before !== undefined && Object.hasOwn(before.passed, code);
   const rules = summariseRules({ seen, workloads, isWatched, inputs, stagesOf: stagesFor(name) });
   const gaps = gapsOf(seen, before, rules);
   const times = [...seen.ruleSets.values()].flatMap(({ first, last }) => [first, last]).sort();
@@ -117,7 +117,8 @@ function environmentOf(
       ...(first === undefined || last === undefined ? {} : { first, last }),
       daysWithRecords: seen.days.size,
       ...counted,
-      omittedFindings: [...seen.omitted.values()].reduce((sum, count) => sum + count, 0),
+      omittedFindings: sum(rules.map(({ omitted }) => omitted)),
+      unmarkedFindings: sum(rules.map(({ unmarked }) => unmarked)),
     },
     teams,
     rules,
@@ -126,18 +127,18 @@ function environmentOf(
 }
 
 function gapsOf(
-  { sightings, counts, omitted }: Seen,
+  { sightings, omitted }: Seen,
   before: DecisionPredicate | undefined,
   rules: readonly RuleSummary[],
 ): readonly Gap[] {
-  if (sightings.length === 0 && counts.earlierVersion === 0) return ['nothing-seen'];
+  if (sightings.length === 0) return ['nothing-seen'];
   const hasNewRules =
     before !== undefined &&
     rules.some(({ rule, readiness }) => readiness === 'unknown' && !Object.hasOwn(before.passed, rule));
   return [
     ...(before === undefined ? (['short'] as const) : []),
     ...(hasNewRules ? (['new-rules'] as const) : []),
-    ...(counts.earlierVersion > 0 ? (['earlier-version'] as const) : []),
+    ...(rules.some(({ unmarked }) => unmarked > 0) ? (['earlier-version'] as const) : []),
     ...(omitted.size > 0 ? (['omitted-findings'] as const) : []),
   ];
 }

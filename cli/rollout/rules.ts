@@ -25,6 +25,8 @@ export interface RuleSummary extends Stages, Readonly<Record<Outcome, number>> {
   readonly readiness: Readiness;
   /** Findings that records count but do not list. */
   readonly omitted: number;
+  /** Findings that may or may not deny, because an earlier version recorded them. */
+  readonly unmarked: number;
   readonly fix?: string;
 }
 
@@ -53,21 +55,29 @@ export function summariseRules({
     ({ rule }) => rule,
   );
   const kinds = new Set(seen.sightings.map(({ object }) => partsOf(object).kind));
-  const codes = new Set([...(sets.at(-1)?.codes ?? []), ...found.keys(), ...seen.omitted.keys()]);
+  const codes = new Set([
+    ...(sets.at(-1)?.codes ?? []),
+    ...found.keys(),
+    ...seen.omitted.keys(),
+    ...seen.unmarked.keys(),
+  ]);
   const summaries = [...codes].map((code): RuleSummary => {
     const [violations, rule] = [found.get(code) ?? [], metadata.get(code)];
+    const stages = stagesOf(code, rule);
     const counts = {
       refused: countOf(violations, 'refused'),
       existing: countOf(violations, 'existing'),
       exempt: countOf(violations, 'exempt'),
       waived: countOf(violations, 'waived'),
       omitted: seen.omitted.get(code) ?? 0,
+      // A rule that denies already has no surprise left.
+      unmarked: stages.mode === 'deny' ? 0 : (seen.unmarked.get(code) ?? 0),
     };
     const readiness = readinessOf(counts, isWatched(code), violations.length > 0 || isUsed(rule, kinds));
     return {
       rule: code,
       readiness,
-      ...stagesOf(code, rule),
+      ...stages,
       ...counts,
       ...(rule?.remedy === undefined ? {} : { fix: rule.remedy }),
     };
@@ -78,13 +88,18 @@ export function summariseRules({
 }
 
 function readinessOf(
-  { refused, existing, omitted }: Pick<RuleSummary, 'refused' | 'existing' | 'omitted'>,
+  {
+    refused,
+    existing,
+    omitted,
+    unmarked,
+  }: Pick<RuleSummary, 'refused' | 'existing' | 'omitted' | 'unmarked'>,
   isWatched: boolean,
   hasObjects: boolean,
 ): Readiness {
   if (refused > 0) return 'refuses';
   if (existing > 0) return 'existing';
-  if (omitted > 0 || !isWatched) return 'unknown';
+  if (omitted + unmarked > 0 || !isWatched) return 'unknown';
   return hasObjects ? 'clean' : 'unused';
 }
 

@@ -17,7 +17,7 @@ const LISTS: readonly (readonly [Readiness, string])[] = [
 export function ruleBlocks(rules: readonly RuleSummary[]): readonly (readonly string[])[] {
   const broken = rules.filter((rule) => countsOf(rule).length > 0);
   const waiting = rules.filter(
-    (rule) => rule.mode !== 'deny' && rule.refused + rule.existing + rule.omitted === 0,
+    (rule) => rule.mode !== 'deny' && rule.refused + rule.existing + rule.omitted + rule.unmarked === 0,
   );
   return [
     broken.length === 0 ? [] : ['rules, with the number of workloads:', ...broken.flatMap(brokenLines)],
@@ -35,6 +35,7 @@ const countsOf = (rule: RuleSummary): readonly string[] => [
     (outcome) => `${rule[outcome].toLocaleString('en-US')} ${outcome}`,
   ),
   ...(rule.omitted === 0 ? [] : [`${plural(rule.omitted, 'finding')} not listed`]),
+  ...(rule.unmarked === 0 ? [] : [`${plural(rule.unmarked, 'finding')} of unknown effect`]),
 ];
 
 const brokenLines = (rule: RuleSummary): readonly string[] => [

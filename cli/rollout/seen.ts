@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects what the records of one environment have seen, one record at a time.
+
 import type { FindList } from '../../engine/record/listing.ts';
-import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
+import { NOTES } from '../report/controls/observed.ts';
 import { partsOf, type Sighting, sightingsOf, UNMAPPED } from './sighting.ts';
 
 /** The rules that one set of policies had, and the time of its first and last record. */
@@ -14,7 +16,7 @@ export interface RuleSet {
 
 /** The records of one environment within the period. */
 export interface Seen {
-  readonly counts: Record<'admissions' | 'audits' | 'denied' | 'errors' | 'earlierVersion', number>;
+  readonly counts: Record<'admissions' | 'audits' | 'denied' | 'errors', number>;
   /** The days (`YYYY-MM-DD`) that have a record. */
   readonly days: Set<string>;
   readonly sightings: Sighting[];
@@ -22,14 +24,17 @@ export interface Seen {
   readonly ruleSets: Map<string, RuleSet>;
   /** For each rule, the findings that records count but do not list. */
   readonly omitted: Map<string, number>;
+  /** For each rule, the warnings and skipped findings in records that do not say whether they would deny. */
+  readonly unmarked: Map<string, number>;
 }
 
 export const nothingSeen = (): Seen => ({
-  counts: { admissions: 0, audits: 0, denied: 0, errors: 0, earlierVersion: 0 },
+  counts: { admissions: 0, audits: 0, denied: 0, errors: 0 },
   days: new Set(),
   sightings: [],
   ruleSets: new Map(),
   omitted: new Map(),
+  unmarked: new Map(),
 });
 
 /** The namespace of a request that no rule has judged, because the namespace belongs to no environment. */
@@ -52,15 +57,22 @@ export function addRecord(
   else if (phase === 'admission' && verdict === 'deny') seen.counts.denied++;
   // A refused request changed nothing in the cluster, so it neither adds a finding nor mends one.
   if (phase === 'admission' && verdict !== 'allow') return;
-  // Earlier versions recorded neither the mode nor which findings would deny.
-  if (decision.enforce === undefined) {
-    seen.counts.earlierVersion++;
-    return;
-  }
-  for (const { rule, count } of omittedFindings)
-    seen.omitted.set(rule, (seen.omitted.get(rule) ?? 0) + count);
+  // A record has no mode if an earlier version wrote it, or if its environment enforced every rule.
+  if (decision.enforce === undefined)
+    for (const { rule } of decision.findings.filter(isPlain)) add(seen.unmarked, rule, 1);
+  for (const { rule, count } of omittedFindings) add(seen.omitted, rule, count);
   for (const sighting of sightingsOf(decision, lists, today)) seen.sightings.push(sighting);
 }
+
+const add = (counts: Map<string, number>, rule: string, count: number): void =>
+  void counts.set(rule, (counts.get(rule) ?? 0) + count);
+
+/** Whether a finding of a policy's rule did not deny, without a stated reason. */
+const isPlain = ({ rule, result, wouldDeny, inherited, exemption, waiver }: RecordedFinding): boolean =>
+  (result === 'warn' || result === 'skip') &&
+  rule !== UNMAPPED &&
+  !NOTES.includes(rule) &&
+  (wouldDeny ?? inherited ?? exemption ?? waiver) === undefined;
 
 function addRuleSet({ ruleSets }: Seen, { policies, passed, time }: DecisionPredicate): void {
   const digests = policies.map(({ digest }) => digest.sha256);

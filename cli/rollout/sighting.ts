@@ -44,8 +44,15 @@ export function partsOf(object: string): {
   readonly namespace: string;
   readonly name: string;
 } {
-  const [, kind = '', namespace = '', ...name] = object.split('/');
-  return { kind, namespace, name: name.join('/') };
+  // This runs several times for each record, where `split` is slow.
+  const kind = object.indexOf('/') + 1;
+  const namespace = object.indexOf('/', kind) + 1;
+  const name = object.indexOf('/', namespace) + 1;
+  return {
+    kind: object.slice(kind, namespace - 1),
+    namespace: object.slice(namespace, name - 1),
+    name: object.slice(name),
+  };
 }
 
 /**

@@ -12,7 +12,7 @@ export interface Page {
   readonly next?: number;
 }
 
-/** Finds records. The index only suggests candidates: every result is a row of the ledger that was itself compared with the query. */
+/** Finds records. The index only suggests candidates: every result of `page` is a row of the ledger that was itself compared with the query. */
 export interface Search {
   /** Adds new records of the ledger to the index. Resolves with their number. */
   catchUp(onProgress?: (done: number, total: number) => void): Promise<number>;
@@ -20,6 +20,11 @@ export interface Search {
    * Returns a page of the records that were indexed by the last `catchUp`. Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT
    */
   page(query: Query): Promise<Page>;
+  /**
+   * Yields all rows that the index suggests, in batches, with the newest first. Unlike `page`, it does not compare them with the query.
+   * It is for callers that parse each of very many rows anyway. Rejects as `page` does
+   */
+  candidates(query: Omit<Query, 'limit'>): AsyncIterable<readonly Row[]>;
   close(): void;
 }
 
@@ -48,6 +53,7 @@ export async function openSearch({ rows, termsOf, version, file }: SearchOptions
   return {
     catchUp: (onProgress) => catchUp({ rows, index, termsOf }, onProgress),
     page: (query) => page({ rows, index, termsOf }, query),
+    candidates: (query) => batches({ rows, index, termsOf }, { ...query, limit: ROWS_AT_ONCE }),
     close: () => index.close(),
   };
 }
@@ -101,14 +107,31 @@ async function page({ rows, index, termsOf }: Parts, query: Query): Promise<Page
     const read = await readAll(rows, numbers);
     // Look for one more record than a page holds, to know whether there is a next page.
     for (const row of read) {
-      if (isNarrow(query) && isUnreadable(row))
-        throw corrupt(`entry ${row.number} cannot be read, so nobody can say whether it matches`);
+      if (isNarrow(query)) refuseUnreadable(row);
       if (matches(termsOf(row.payload), query)) {
         if (found.length === query.limit) return { rows: found, next: found.at(-1)?.number ?? 0 };
         found.push(row);
       }
     }
   }
+}
+
+async function* batches({ rows, index }: Parts, query: Query): AsyncGenerator<readonly Row[], void> {
+  const candidates = candidatesOf(index, query);
+  for (
+    let numbers = take(candidates, query.limit);
+    numbers.length > 0;
+    numbers = take(candidates, query.limit)
+  ) {
+    const read = await readAll(rows, numbers);
+    for (const row of read) refuseUnreadable(row);
+    yield read;
+  }
+}
+
+function refuseUnreadable(row: Row): void {
+  if (isUnreadable(row))
+    throw corrupt(`entry ${row.number} cannot be read, so nobody can say whether it matches`);
 }
 
 const isNarrow = ({ terms, from, to }: Query): boolean =>

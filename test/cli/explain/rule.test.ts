@@ -107,9 +107,14 @@ SOURCE
 kind: Project
 environments:
   - {name: test, tier: testing, namespaces: [test], packs: [{name: baseline}], rules: {images.digest: warn}}
-  - {name: shop, tier: production, namespaces: [shop], packs: [{name: baseline}]}
+  - {name: shop, tier: production, namespaces: [shop], packs: [{name: baseline, enforce: {mode: warn, denyFrom: '2026-11-24'}}]}
+  - {name: new, tier: other, namespaces: [new], packs: [{name: baseline}], enforce: {mode: warn, denyFrom: '2027-02-01'}}
   - {name: lab, tier: other, namespaces: [lab], packs: [{name: supply-chain}], rules: {images.digest: audit}}
   - {name: none, tier: other, namespaces: [none]}
+exemptions:
+  - {reason: old image, until: '2026-11-23', names: [db], rules: [images.digest]}
+  - {reason: vendor, until: '2027-01-31', namespaces: [shop], kinds: [Job]}
+  - {reason: other rule, until: '2027-01-31', names: [db], rules: [pod.host-path]}
 `,
     );
     const { out } = await countersign(['explain', 'images.digest', '--project', project]);
@@ -117,8 +122,14 @@ environments:
 
   - test: warns
   - shop: denies
+  - new: warns, denies from 2027-02-01
   - lab: reports only, and blocks nothing
   - none: does not apply
+
+EXEMPTIONS
+
+  - ended on 2026-11-23: old image (names db)
+  - until 2027-01-31: vendor (namespaces shop; kinds Job)
 `);
     const list = await countersign(['explain', '--project', project, '--env', 'lab']);
     expect(list.out.split('\n').slice(0, 2)).toEqual([
