@@ -34,7 +34,9 @@ export function openViolations(workload: string, sightings: readonly Sighting[])
       ({ rule }) => isCurrent || !isMended(rule),
     );
   });
-  const byRule = Map.groupBy([...stillOpen(own), ...candidates].sort(byOutcome), ({ rule }) => rule);
+  // The pods of an exempt workload count as existing, which must not hide its exemption.
+  const further = candidates.filter(({ rule, outcome }) => outcome !== 'existing' || !stillBroken.has(rule));
+  const byRule = Map.groupBy([...stillOpen(own), ...further].sort(byOutcome), ({ rule }) => rule);
   return [...byRule.values()].flatMap((same) => same.slice(0, 1)).map((violation) => counted(violation, all));
 }
 

@@ -29,6 +29,7 @@ function summary(decision: Decision, paint: Paint, files: Skipped | undefined): 
   ).length;
   const exempt = decision.findings.filter(({ exemption }) => exemption !== undefined).length;
   const skipped = count('skip') - waived - exempt;
+  const unenforced = decision.findings.filter(({ wouldDeny }) => wouldDeny === true).length;
   const parts = [
     plural(count('fail'), 'failure'),
     plural(count('warn'), 'warning'),
@@ -36,6 +37,7 @@ function summary(decision: Decision, paint: Paint, files: Skipped | undefined): 
     ...(skipped > 0 ? [`${skipped} skipped`] : []),
     ...(waived > 0 ? [`${waived} waived`] : []),
     ...(exempt > 0 ? [`${exempt} exempt`] : []),
+    ...(unenforced > 0 ? [`${unenforced} would deny if enforced`] : []),
     ...(decision.basis === 'break-glass' ? ['let through by break-glass'] : []),
   ];
   const { objects, rules } = decision.evaluated;

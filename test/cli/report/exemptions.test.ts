@@ -59,6 +59,12 @@ describe('an exemption in the report of a check', () => {
   });
 });
 
+it('the text of an audit counts the findings that would deny', () => {
+  expect(report('text', findings(9, { result: 'skip', wouldDeny: true }))).toContain(
+    '9 skipped, 9 would deny if enforced in',
+  );
+});
+
 const recorded = (more: object): object => ({
   phase: 'admission',
   findings: [{ rule: 'pod.privileged', severity: 'high', object: '/Pod/shop/web', controls: [], ...more }],

@@ -115,6 +115,11 @@ describe('the open violations of a workload', () => {
       [own(exempt('2027-01-01')), pod(`${OLD}-bbbbb`, WARNED)],
       [web('refused 2')],
     ],
+    [
+      'existing pods do not hide an exemption',
+      [own(exempt('2027-01-01')), pod(`${OLD}-bbbbb`, EXISTING)],
+      [web('exempt 2')],
+    ],
     ['a waiver is no refusal', [own({ result: 'skip', waiver: hex('a') })], [web('waived 1')]],
     ['an audit finds existing objects', [{ ...own(WARNED), more: { phase: 'audit' } }], [web('existing 1')]],
     [
