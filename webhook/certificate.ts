@@ -1,30 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
-import {
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  type KeyObject,
-  X509Certificate,
-} from 'node:crypto';
-import { chmod, copyFile, link, mkdir, open, readFile, rename, rm, writeFile } from 'node:fs/promises';
+// The CAs and the server certificate in a state folder.
+import { link, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { temporaryFor } from '../attest/temporary.ts';
+import { codeOf } from '../project/cause.ts';
 import { WebhookError } from './error.ts';
-import { issueCertificate } from './x509.ts';
+import {
+  DAY_MS,
+  hostsOf,
+  type Identity,
+  identityOf,
+  namesIn,
+  newCa,
+  newLeaf,
+  pemOf,
+  remainingMs,
+} from './identity.ts';
 
-const DAY_MS = 24 * 60 * 60 * 1000;
-const RENEW_BEFORE_MS = 30 * DAY_MS;
-const CA_LIFETIME_MS = 3652 * DAY_MS;
-const LEAF_LIFETIME_MS = 365 * DAY_MS;
-/** The tolerated lag of a node's clock behind the clock of the issuing machine. */
-const CLOCK_SKEW_MS = 60 * 60 * 1000;
-const LOCAL_HOSTS = ['127.0.0.1', '::1', 'localhost'] as const;
+/** A server certificate is renewed when less than this time remains. */
+export const RENEW_BEFORE_MS = 30 * DAY_MS;
 
-/** The server's certificate, in PEM. `cert` is the leaf alone. `caCert` belongs into the webhook configuration's `caBundle`. */
+/** The server's certificate, in PEM. `cert` is the leaf alone. */
 export interface ServingCertificate {
   readonly key: string;
   readonly cert: string;
+  /** The `caBundle` of the webhook configuration: the certificate of the CA, and of a second one while the CA changes. */
   readonly caCert: string;
   readonly notAfter: Date;
   /** The old CA was expiring and was replaced. The webhook configuration must be applied again. */
@@ -33,13 +34,27 @@ export interface ServingCertificate {
   readonly clockBehind: boolean;
 }
 
-/** A key and its certificate. Both are in one file, so that a crash cannot leave one without the other. */
-interface Identity {
-  readonly key: KeyObject;
-  readonly keyPem: string;
-  readonly certificate: X509Certificate;
-  readonly certificatePem: string;
+/** The CAs of a webhook. At most one of `next` and `previous` is set, and only while the CA changes. */
+export interface Authorities {
+  /** The CA that issues server certificates. */
+  readonly current: Identity;
+  /** The CA that will issue them as soon as API servers trust it. */
+  readonly next?: Identity | undefined;
+  /** The certificate (PEM) of the CA that issued them before. API servers must trust it until all replicas have switched. */
+  readonly previous?: string | undefined;
 }
+
+/** The names of the files in a state folder, and of the members of the Secret. */
+export const CA_FILES = {
+  current: 'ca.pem',
+  next: 'ca.next.pem',
+  previous: 'ca.previous.crt',
+  bundle: 'ca.crt',
+} as const;
+
+/** The certificates that API servers must trust, oldest first. */
+export const bundleOf = ({ previous, current, next }: Authorities): string =>
+  [...new Set([previous, current.certificatePem, next?.certificatePem])].join('');
 
 /**
  * Returns the server's certificate of a state folder: made on first use, kept while it covers `names` and was issued by
@@ -54,176 +69,143 @@ export async function ensureCertificate(o: {
   readonly names: readonly string[];
   readonly now: Date;
 }): Promise<ServingCertificate> {
-  const hosts = hostsOf(o.names);
-  await prepare(o.directory);
-  const caFile = join(o.directory, 'ca.pem');
-  const found = await readIdentity(caFile);
-  const caReplaced = found !== undefined && !lasts(found, o.now);
-  if (caReplaced) await keepOld(caFile);
-  const ca = found === undefined || caReplaced ? await makeCa(caFile, o.now, caReplaced) : found;
-  await publishCa(join(o.directory, 'ca.crt'), ca.certificatePem);
-  const leafFile = join(o.directory, 'server.pem');
-  const kept = await readIdentity(leafFile);
-  // Earlier names are kept, because the cluster may still reach the webhook by them after a renewal.
-  const all = kept === undefined ? hosts : [...new Set([...hosts, ...namesIn(kept)])].sort();
-  const leaf =
-    kept !== undefined && serves(kept, ca, all, o.now) ? kept : await makeLeaf(leafFile, ca, all, o.now);
-  return {
-    key: leaf.keyPem,
-    cert: leaf.certificatePem,
-    caCert: ca.certificatePem,
-    notAfter: leaf.certificate.validToDate,
-    caReplaced,
-    clockBehind: [ca, leaf].some(({ certificate }) => certificate.validFromDate > o.now),
-  };
+  const { directory, now } = o;
+  const hosts = await hostsIn(directory, o.names);
+  const found = await ensureAuthorities(directory, now);
+  const caReplaced = !lasts(found.current, now);
+  const authorities = caReplaced ? { current: found.next ?? (await newCa(now)) } : found;
+  if (caReplaced) await writeAuthorities(directory, found, authorities);
+  await publishBundle(directory, authorities);
+  const file = join(directory, 'server.pem');
+  const kept = await readIdentity(file);
+  const isKept = kept !== undefined && serves(kept, authorities.current, hosts, now);
+  const leaf = isKept ? kept : await newLeaf(authorities.current, hosts, now);
+  if (!isKept) await replaceFile(file, pemOf(leaf));
+  return { ...servingOf(leaf, authorities, now), caReplaced };
 }
 
-/** The names for a certificate, normalised, without duplicates and sorted. */
-function hostsOf(given: readonly string[]): readonly string[] {
-  const hosts = new Set<string>(LOCAL_HOSTS);
-  for (const host of given) {
-    const bare = host.replace(/^\[(.*)\]$/, '$1').toLowerCase();
-    if (bare === '0.0.0.0' || bare === '::') continue;
-    if (isIP(bare) === 0 && !isDnsName(bare))
-      throw new WebhookError('HOST_NAME', `${JSON.stringify(host)} must be a host name or an IP address`, {
-        hint: 'write it without scheme, port and path',
-      });
-    hosts.add(bare);
+/** Describes a server certificate and its CAs. */
+export const servingOf = (leaf: Identity, authorities: Authorities, now: Date): ServingCertificate => ({
+  key: leaf.keyPem,
+  cert: leaf.certificatePem,
+  caCert: bundleOf(authorities),
+  notAfter: leaf.certificate.validToDate,
+  caReplaced: false,
+  clockBehind: [authorities.current, leaf].some(({ certificate }) => certificate.validFromDate > now),
+});
+
+/** The given names and those in the folder's certificate. The cluster may still reach the webhook by an earlier name. */
+export async function hostsIn(directory: string, names: readonly string[]): Promise<readonly string[]> {
+  const hosts = hostsOf(names);
+  const kept = await readIdentity(join(directory, 'server.pem'));
+  return kept === undefined ? hosts : [...new Set([...hosts, ...namesIn(kept)])].sort();
+}
+
+/** Reads the CAs of a state folder; undefined if it has none. Rejects with {WebhookError} STATE_UNUSABLE */
+export async function readAuthorities(directory: string): Promise<Authorities | undefined> {
+  const current = await readIdentity(join(directory, CA_FILES.current));
+  if (current === undefined) return undefined;
+  const next = await readIdentity(join(directory, CA_FILES.next));
+  // A crash in `writeAuthorities` can leave the next CA as the current one too.
+  const isNext = next !== undefined && next.certificatePem !== current.certificatePem;
+  return isNext
+    ? { current, next }
+    : { current, previous: await readText(join(directory, CA_FILES.previous)) };
+}
+
+/** Reads the CAs of a state folder, and creates the first one. If two processes create it at once, both use the same. */
+export async function ensureAuthorities(directory: string, now: Date): Promise<Authorities> {
+  const found = await readAuthorities(directory);
+  if (found !== undefined) return found;
+  await createFile(join(directory, CA_FILES.current), pemOf(await newCa(now)));
+  const made = await readAuthorities(directory);
+  if (made === undefined)
+    throw unusable(join(directory, CA_FILES.current), 'disappeared while it was being read');
+  return made;
+}
+
+/** Replaces the CAs of a state folder. The order of the writes keeps the bundle complete after a crash. */
+export async function writeAuthorities(
+  directory: string,
+  old: Authorities,
+  wanted: Authorities,
+): Promise<void> {
+  const file = (name: keyof typeof CA_FILES): string => join(directory, CA_FILES[name]);
+  if (wanted.previous !== undefined) await replaceFile(file('previous'), wanted.previous);
+  if (wanted.next !== undefined) await replaceFile(file('next'), pemOf(wanted.next));
+  if (wanted.current.certificatePem !== old.current.certificatePem) {
+    // A clock that ran ahead ends a CA too early. The old one can then be put back by hand.
+    await replaceFile(`${file('current')}.old`, pemOf(old.current));
+    await replaceFile(file('current'), pemOf(wanted.current));
   }
-  return [...hosts].sort();
+  for (const name of ['next', 'previous'] as const)
+    if (wanted[name] === undefined) await rm(file(name), { force: true });
 }
 
-/** The names and addresses in an existing certificate, normalised by `hostsOf`. */
-function namesIn({ certificate }: Identity): readonly string[] {
-  const stated = (certificate.subjectAltName ?? '').split(', ');
-  const names = stated.flatMap((entry) => /^(?:DNS|IP Address):([0-9A-Za-z.:-]+)$/.exec(entry)?.[1] ?? []);
-  return hostsOf(names.map((name) => (isIP(name) === 6 ? new URL(`https://[${name}]`).hostname : name)));
-}
-
-function isDnsName(text: string): boolean {
-  const label = /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
-  return text.length <= 253 && text.split('.').every((part) => label.test(part));
-}
-
-async function prepare(directory: string): Promise<void> {
-  try {
-    await mkdir(directory, { recursive: true, mode: 0o700 });
-  } catch (cause) {
-    throw unusable(directory, 'cannot be created', cause);
-  }
+/** Writes `ca.crt` for clients. A state folder may be mounted read-only; the server needs no `ca.crt` itself. */
+export async function publishBundle(directory: string, authorities: Authorities): Promise<void> {
+  const [file, bundle] = [join(directory, CA_FILES.bundle), bundleOf(authorities)];
+  if ((await readText(file).catch(() => undefined)) === bundle) return;
+  await replaceFile(file, bundle, 0o644).catch(() => undefined);
 }
 
 /** Reads a key and its certificate. A damaged file is an error, because silently replacing a CA would make every admission fail. */
 async function readIdentity(file: string): Promise<Identity | undefined> {
-  let pem: string;
+  const pem = await readText(file);
   try {
-    pem = await readFile(file, 'utf8');
-  } catch (cause) {
-    if (systemCode(cause) === 'ENOENT') return undefined;
-    throw unusable(file, 'cannot be read', cause);
-  }
-  try {
-    return identityOf(pem);
+    return pem === undefined ? undefined : identityOf(pem);
   } catch (cause) {
     throw unusable(file, 'must hold a key and its certificate', cause);
   }
 }
 
-function identityOf(pem: string): Identity {
-  const at = pem.indexOf('-----BEGIN CERTIFICATE-----');
-  const keyPem = pem.slice(0, at);
-  const certificatePem = pem.slice(at);
-  const key = createPrivateKey(keyPem);
-  const certificate = new X509Certificate(certificatePem);
-  if (!certificate.checkPrivateKey(key)) throw new Error('the key does not match the certificate');
-  return { key, keyPem, certificate, certificatePem };
-}
-
 // A certificate that is not valid yet is kept. Otherwise a briefly wrong clock would replace the CA that the cluster trusts.
-function lasts({ certificate }: Identity, now: Date): boolean {
-  return certificate.validToDate.getTime() - now.getTime() >= RENEW_BEFORE_MS;
-}
+const lasts = (identity: Identity, now: Date): boolean => remainingMs(identity, now) >= RENEW_BEFORE_MS;
 
 function serves(leaf: Identity, ca: Identity, hosts: readonly string[], now: Date): boolean {
   const { certificate } = leaf;
-  if (!lasts(leaf, now) || !certificate.verify(createPublicKey(ca.key))) return false;
+  if (!lasts(leaf, now) || !certificate.verify(ca.certificate.publicKey)) return false;
   return hosts.every(
     (host) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined,
   );
 }
 
-/** Writes the certificate for clients. A state folder may be mounted read-only; the server needs no `ca.crt` itself. */
-async function publishCa(file: string, certificatePem: string): Promise<void> {
-  const known = await readFile(file, 'utf8').catch(() => undefined);
-  if (known === certificatePem) return;
-  const temporary = temporaryFor(file);
+/** The text of a file of the state folder; undefined if it is missing. Rejects with {WebhookError} STATE_UNUSABLE */
+export async function readText(file: string): Promise<string | undefined> {
   try {
-    await writeFile(temporary, certificatePem, { mode: 0o644, flag: 'wx' });
-    await rename(temporary, file);
-  } catch {
-    await rm(temporary, { force: true }).catch(() => undefined);
-  }
-}
-
-/** A clock that ran ahead ends a CA too early; then the old one is put back by hand. */
-async function keepOld(file: string): Promise<void> {
-  try {
-    await copyFile(file, `${file}.old`);
+    return await readFile(file, 'utf8');
   } catch (cause) {
-    throw unusable(`${file}.old`, 'cannot be written', cause);
+    if (codeOf(cause) === 'ENOENT') return undefined;
+    throw unusable(file, 'cannot be read', cause);
   }
 }
 
-async function makeCa(file: string, now: Date, replace: boolean): Promise<Identity> {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  // Each CA gets a unique name, so that two CAs in one caBundle cannot be confused.
-  const commonName = `countersign CA ${now.toISOString().slice(0, 10)} ${randomName(publicKey)}`;
-  const period = { notBefore: before(now), notAfter: new Date(now.getTime() + CA_LIFETIME_MS) };
-  const pem = await issueCertificate({ commonName, publicKey, ...period }, { commonName, privateKey });
-  const made = await writeIdentity(file, privateKey, pem, replace);
-  // If another process created the CA first, that one is used.
-  return made ?? (await readIdentity(file)) ?? raise(unusable(file, 'disappeared while it was being read'));
-}
-
-async function makeLeaf(file: string, ca: Identity, hosts: readonly string[], now: Date): Promise<Identity> {
-  const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const end = Math.min(now.getTime() + LEAF_LIFETIME_MS, ca.certificate.validToDate.getTime());
-  const pem = await issueCertificate(
-    { commonName: 'countersign', publicKey, notBefore: before(now), notAfter: new Date(end), hosts },
-    { commonName: ca.certificate.subject.replace(/^CN=/, ''), privateKey: ca.key },
+/** Writes a file atomically, unless it exists. Only its owner may read it. Rejects with {WebhookError} STATE_UNUSABLE */
+export const createFile = (file: string, text: string): Promise<void> =>
+  writeWhole(file, text, 0o600, (temporary) =>
+    link(temporary, file).catch((cause: unknown) => {
+      if (codeOf(cause) !== 'EEXIST') throw cause;
+    }),
   );
-  const made = await writeIdentity(file, privateKey, pem, true);
-  return made ?? raise(unusable(file, 'cannot be written'));
-}
 
-const before = (now: Date): Date => new Date(now.getTime() - CLOCK_SKEW_MS);
+const replaceFile = (file: string, text: string, mode = 0o600): Promise<void> =>
+  writeWhole(file, text, mode, (temporary) => rename(temporary, file));
 
-const randomName = (key: KeyObject): string =>
-  key.export({ type: 'spki', format: 'der' }).subarray(-4).toString('hex');
-
-/** Writes a key and its certificate atomically. Without `replace`, an existing file is kept and undefined is returned. */
-async function writeIdentity(
+async function writeWhole(
   file: string,
-  key: KeyObject,
-  certificatePem: string,
-  replace: boolean,
-): Promise<Identity | undefined> {
-  const pem = `${key.export({ type: 'pkcs8', format: 'pem' })}${certificatePem}`;
+  text: string,
+  mode: number,
+  publish: (temporary: string) => Promise<void>,
+): Promise<void> {
   const temporary = temporaryFor(file);
   try {
-    const handle = await open(temporary, 'wx', 0o600);
-    await handle.writeFile(pem);
-    await handle.sync();
-    await handle.close();
-    await chmod(temporary, 0o600);
-    if (replace) await rename(temporary, file);
-    else await link(temporary, file);
-    return identityOf(pem);
+    await mkdir(dirname(file), { recursive: true, mode: 0o700 });
+    await writeFile(temporary, text, { mode, flag: 'wx', flush: true });
+    await publish(temporary);
   } catch (cause) {
-    if (!replace && systemCode(cause) === 'EEXIST') return undefined;
     throw unusable(file, 'cannot be written', cause);
   } finally {
-    await rm(temporary, { force: true });
+    await rm(temporary, { force: true }).catch(() => undefined);
   }
 }
 
@@ -231,12 +213,4 @@ function unusable(path: string, what: string, cause?: unknown): WebhookError {
   const hint =
     'choose another folder with --state, or remove ca.pem and server.pem and then apply the output of --print-manifest again';
   return new WebhookError('STATE_UNUSABLE', `${JSON.stringify(path)} ${what}`, { hint, cause });
-}
-
-function systemCode(cause: unknown): unknown {
-  return typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined;
-}
-
-function raise(error: Error): never {
-  throw error;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
+import { FINALIZER_REMOVAL } from '../../webhook/configuration/conditions.ts';
 import { WebhookError, webhookManifest } from '../../webhook/index.ts';
 import { expectThrown } from '../expect.ts';
 import { CA } from './harness.ts';
@@ -41,6 +42,7 @@ describe('the webhook configuration', () => {
                 "request.kind.group != 'rbac.authorization.k8s.io' || !(request.userInfo.username in " +
                 "['system:apiserver', 'system:serviceaccount:kube-system:clusterrole-aggregation-controller'])",
             },
+            { name: 'not-only-removing-finalizers', expression: FINALIZER_REMOVAL.expression },
           ],
           clientConfig: {
             service: { name: 'countersign', namespace: 'security', port: 443, path: '/v1/admit' },

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns the names of kinds into the further rules of a configuration, and keeps out resources that a cluster needs in order to recover.
+import { BUILT_IN_GROUPS } from '../../engine/manifest/custom/family.ts';
+import { kindsOfGroup } from '../../engine/schema/table.ts';
+import { UsageError } from '../../project/usage.ts';
+import { FIXED_RULES, type ResourceRule, WRITES } from './rules.ts';
+
+/** A kind that the webhook should judge. */
+export interface WantedKind {
+  readonly kind: string;
+  /** Absent if only the name of the kind is known, as in most policies. */
+  readonly group?: string;
+  /** Set if the kind matters only where the cluster has it. */
+  readonly isOptional?: true;
+}
+
+/** A kind with the name of its resource. */
+export interface KindResource {
+  readonly group: string;
+  readonly kind: string;
+  readonly resource: string;
+}
+
+/** The result of looking up kinds. */
+export interface ResolvedKinds {
+  /** Rules for the resources that the fixed rules lack, sorted. */
+  readonly rules: readonly ResourceRule[];
+  /** The kinds whose resource is unknown, as `Kind` or `Kind.group`. */
+  readonly unknown: readonly string[];
+  /** The kinds that are never sent to the webhook. */
+  readonly refused: readonly string[];
+}
+
+/**
+ * The groups of the custom kinds that shipped rules name. Many operators have a `Bucket` or an `Application`, and those of other groups
+ * must not depend on the webhook.
+ */
+const KNOWN_GROUPS: Readonly<Record<string, readonly string[]>> = {
+  'argoproj.io': ['Application', 'ApplicationSet', 'AppProject', 'Rollout'],
+  'bitnami.com': ['SealedSecret'],
+  'gateway.networking.k8s.io': ['Gateway', 'GRPCRoute', 'HTTPRoute', 'ListenerSet', 'TLSRoute'],
+  'gateway.networking.x-k8s.io': ['XListenerSet'],
+  'helm.toolkit.fluxcd.io': ['HelmRelease'],
+  'image.toolkit.fluxcd.io': ['ImageRepository'],
+  'kustomize.toolkit.fluxcd.io': ['Kustomization'],
+  'networking.istio.io': ['DestinationRule', 'Gateway'],
+  'notification.toolkit.fluxcd.io': ['Receiver'],
+  'route.openshift.io': ['Route'],
+  'security.istio.io': ['PeerAuthentication'],
+  'source.toolkit.fluxcd.io': ['Bucket', 'GitRepository', 'HelmRepository', 'OCIRepository'],
+};
+
+/** Groups that leader election, logins, nodes, pod networks, audit reports or the removal of the webhook depend on. */
+const NEVER_GROUPS: ReadonlySet<string> = new Set([
+  'admissionregistration.k8s.io',
+  'apiregistration.k8s.io',
+  'authentication.k8s.io',
+  'authorization.k8s.io',
+  'certificates.k8s.io',
+  'coordination.k8s.io',
+  'events.k8s.io',
+  'flowcontrol.apiserver.k8s.io',
+  'internal.apiserver.k8s.io',
+  'openreports.io',
+  'storagemigration.k8s.io',
+  'wgpolicyk8s.io',
+]);
+
+/** Single resources of that sort, by group. Secrets are here because their values must stay with the API server. */
+const NEVER_RESOURCES: Readonly<Record<string, readonly string[]>> = {
+  '': ['bindings', 'componentstatuses', 'events', 'nodes', 'secrets'],
+  'cilium.io': ['ciliumendpoints', 'ciliumendpointslices', 'ciliumidentities', 'ciliumnodes'],
+  'crd.projectcalico.org': ['blockaffinities', 'ipamblocks', 'ipamhandles'],
+  'networking.k8s.io': ['ipaddresses', 'servicecidrs'],
+  'resource.k8s.io': ['resourceslices'],
+  'storage.k8s.io': ['csinodes', 'csistoragecapacities', 'volumeattachments'],
+};
+
+/** Whether a resource stays outside every configuration. */
+export const isNeverSent = ({ group, resource }: Omit<KindResource, 'kind'>): boolean =>
+  NEVER_GROUPS.has(group) ||
+  (Object.hasOwn(NEVER_RESOURCES, group) && NEVER_RESOURCES[group]?.includes(resource) === true);
+
+/** Reads `Kind` or `Kind.group`; undefined for any other text. */
+export function kindNamed(text: string): WantedKind | undefined {
+  const [, kind, group] = /^([A-Z][A-Za-z0-9]*)(?:\.([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?))?$/.exec(text) ?? [];
+  if (kind === undefined) return undefined;
+  return group === undefined ? { kind } : { kind, group };
+}
+
+/** Reads a value of `--judge-kind`. @throws {UsageError} if it is malformed, or names a kind that is never sent */
+export function judgedKind(text: string): WantedKind {
+  const [kind, flag] = [kindNamed(text), `--judge-kind ${JSON.stringify(text)}`];
+  if (kind === undefined)
+    throw new UsageError(
+      `${flag} must be KIND or KIND.GROUP`,
+      'for example PersistentVolumeClaim, or Certificate.cert-manager.io',
+    );
+  if (resolveKinds([kind], []).refused.length > 0)
+    throw new UsageError(
+      `${flag} names a kind that is never sent to the webhook`,
+      'docs/registration.md lists these kinds and the reasons',
+    );
+  return kind;
+}
+
+/** Finds the resources of kinds. @param served the kinds that the cluster serves, if it was asked */
+export function resolveKinds(wanted: readonly WantedKind[], served: readonly KindResource[]): ResolvedKinds {
+  const known = knownResources();
+  const found = wanted.map((one) => ({ one, resources: resourcesOf(one, known, served) }));
+  const namesOf = (some: typeof found): readonly string[] =>
+    [...new Set(some.map(({ one }) => (one.group ? `${one.kind}.${one.group}` : one.kind)))].sort();
+  const further = found
+    .flatMap(({ resources }) => resources)
+    .filter((one) => !isNeverSent(one) && !isFixed(one));
+  return {
+    rules: [...Map.groupBy(further, ({ group }) => group)].sort(([a], [b]) => (a < b ? -1 : 1)).map(ruleOf),
+    unknown: namesOf(found.filter(({ one, resources }) => resources.length === 0 && one.isOptional !== true)),
+    refused: namesOf(found.filter(({ resources }) => resources.length > 0 && resources.every(isNeverSent))),
+  };
+}
+
+/** A name without a group means Kubernetes' own kind or a known one, if there is one. Otherwise it means that kind in every group. */
+function resourcesOf(
+  { kind, group }: WantedKind,
+  known: readonly KindResource[],
+  served: readonly KindResource[],
+): readonly KindResource[] {
+  const matches = (one: KindResource): boolean => one.kind === kind && (group ?? one.group) === one.group;
+  return known.some(matches) ? known.filter(matches) : served.filter(matches);
+}
+
+function knownResources(): readonly KindResource[] {
+  const builtIn = [...BUILT_IN_GROUPS].flatMap((group) =>
+    kindsOfGroup(group).map(({ kind }) => ({ group, kind })),
+  );
+  const custom = Object.entries(KNOWN_GROUPS).flatMap(([group, kinds]) =>
+    kinds.map((kind) => ({ group, kind })),
+  );
+  return [...builtIn, ...custom].map((one) => ({ ...one, resource: pluralOf(one.kind) }));
+}
+
+/** This holds for the known kinds only. A CustomResourceDefinition may choose any plural. */
+function pluralOf(kind: string): string {
+  const name = kind.toLowerCase();
+  if (name === 'endpoints') return name;
+  return name.endsWith('s') ? `${name}es` : `${name.replace(/([^aeiou])y$/, '$1ie')}s`;
+}
+
+const isFixed = ({ group, resource }: KindResource): boolean =>
+  FIXED_RULES.some(({ groups, resources }) => groups.includes(group) && resources.includes(resource));
+
+const ruleOf = ([group, some]: readonly [string, readonly KindResource[]]): ResourceRule => ({
+  why: 'further kinds that the policies judge',
+  groups: [group],
+  resources: [...new Set(some.map(({ resource }) => resource))].sort(),
+  operations: WRITES,
+});

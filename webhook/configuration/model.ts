@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// The one model of the ValidatingWebhookConfiguration. `--print-manifest` prints it, and `--register` writes it to the cluster.
+import {
+  type Condition,
+  FINALIZER_REMOVAL,
+  namespaceLabels,
+  ownWrites,
+  STATUS_UPDATE,
+} from './conditions.ts';
+import { type KindResource, type ResolvedKinds, resolveKinds, type WantedKind } from './kinds.ts';
+import { FIXED_RULES, type ResourceRule } from './rules.ts';
+import type { PolicyScope } from './scope.ts';
+import { addressOf, type ClientAddress, type Target } from './target.ts';
+
+export const WEBHOOK_NAME = 'admit.countersign.dev';
+export const CONFIGURATIONS = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+
+/** What the operator chooses about a configuration. */
+export interface ConfigurationSettings {
+  /** The name of the object. */
+  readonly name: string;
+  readonly target: Target;
+  /** The namespaces that are not judged, besides kube-system. The server's own must be among them, so that it can always restart. */
+  readonly exempt: readonly string[];
+  /** Kinds to judge besides those that the policies name. */
+  readonly kinds: readonly WantedKind[];
+}
+
+/** A configuration without its CAs. */
+export interface Configuration extends Omit<ResolvedKinds, 'rules'> {
+  readonly name: string;
+  readonly address: ClientAddress;
+  readonly exempt: readonly string[];
+  readonly conditions: readonly Condition[];
+  readonly rules: readonly ResourceRule[];
+}
+
+/** The subresources can change labels too. */
+const NAMESPACE_UPDATES: ResourceRule = {
+  why: 'changes of the labels that choose the environment of a namespace',
+  groups: [''],
+  resources: ['namespaces', 'namespaces/finalize', 'namespaces/status'],
+  operations: ['UPDATE'],
+};
+
+/**
+ * Builds the configuration for some policies.
+ * @param served the kinds that the cluster serves; empty if it cannot be asked
+ * @throws {WebhookError} URL_UNUSABLE
+ */
+export function configurationOf(
+  settings: ConfigurationSettings,
+  scope: PolicyScope,
+  served: readonly KindResource[],
+): Configuration {
+  const { rules, unknown, refused } = resolveKinds([...scope.kinds, ...settings.kinds], served);
+  const hasLabels = scope.namespaceLabels.length > 0;
+  const areJudged = rules.some(
+    ({ groups, resources }) => groups.includes('') && resources.includes('namespaces'),
+  );
+  return {
+    name: settings.name,
+    address: addressOf(settings.target),
+    exempt: [...new Set(['kube-system', ...settings.exempt])],
+    conditions: [
+      ...ownWrites(),
+      FINALIZER_REMOVAL,
+      ...(rules.length > 0 ? [STATUS_UPDATE] : []),
+      ...(hasLabels ? [namespaceLabels(scope.namespaceLabels, areJudged)] : []),
+    ],
+    rules: [...FIXED_RULES, ...rules, ...(hasLabels ? [NAMESPACE_UPDATES] : [])],
+    unknown,
+    refused,
+  };
+}
+
+/**
+ * The only entry of `webhooks`, with every default that the API server would add, so that it can be compared with a stored one.
+ * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
+ */
+export function webhookOf({ address, exempt, conditions, rules }: Configuration, caBundle: string) {
+  return {
+    name: WEBHOOK_NAME,
+    admissionReviewVersions: ['v1'],
+    sideEffects: 'NoneOnDryRun',
+    failurePolicy: 'Fail',
+    matchPolicy: 'Equivalent',
+    // Step limits bound an evaluation to a few seconds, and an API server calls all validating webhooks at once within its 34 s.
+    timeoutSeconds: 10,
+    namespaceSelector: {
+      matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: exempt }],
+    },
+    objectSelector: {},
+    matchConditions: conditions.map(({ name, expression }) => ({ name, expression })),
+    clientConfig: { ...address, caBundle: Buffer.from(caBundle).toString('base64') },
+    rules: rules.map(({ groups, resources, operations }) => ({
+      apiGroups: groups,
+      apiVersions: ['*'],
+      resources,
+      operations,
+      scope: '*',
+    })),
+  };
+}

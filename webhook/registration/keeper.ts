@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares the stored configuration with the one that this replica wants, and writes the difference.
+import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { type Authorities, bundleOf } from '../certificate.ts';
+import type { KindResource } from '../configuration/kinds.ts';
+import {
+  type Configuration,
+  type ConfigurationSettings,
+  configurationOf,
+  webhookOf,
+} from '../configuration/model.ts';
+import type { PolicyScope } from '../configuration/scope.ts';
+import type { Log, LogEvent } from '../log.ts';
+import { type Claim, claimOf, moveOf } from './claim.ts';
+import { openStopwatch } from './stopwatch.ts';
+import type { ConfigurationChange, StoredConfiguration } from './stored.ts';
+
+export interface KeeperOptions {
+  readonly settings: ConfigurationSettings;
+  /** The Secret with the CAs. Undefined if they are in the state folder. */
+  readonly secret: string | undefined;
+  readonly discover: () => Promise<readonly KindResource[]>;
+  /** Told whether the stored configuration is the wanted one. */
+  readonly onCompared: (isCurrent: boolean) => void;
+  readonly now: () => Date;
+  readonly elapsedMs: () => number;
+  readonly log: Log;
+}
+
+/** What a replica has loaded. */
+export interface Loaded {
+  readonly scope: PolicyScope;
+  readonly authorities: Authorities;
+  /** The public key of the records, in PEM. */
+  readonly recordKey: string;
+}
+
+/** `settled`: nothing is left to do. `waiting`: time must pass first. `stale`: the configuration must be read again. */
+export type Progress = 'settled' | 'waiting' | 'stale';
+
+/**
+ * Makes the stored configuration current. The CAs must have been read after the configuration. A replica with outdated CAs then
+ * meets a conflict, and cannot remove a CA that another replica has just added.
+ */
+export type Keeper = (stored: StoredConfiguration, loaded: Loaded) => Promise<Progress>;
+
+/** A replica rewrites the webhook at most so often a minute, in case another tool keeps changing it back. */
+const MOST_REPAIRS = 20;
+const MINUTE_MS = 60_000;
+const DISCOVERY_MS = 10_000;
+
+export function openKeeper(options: KeeperOptions): Keeper {
+  const { settings, discover, elapsedMs } = options;
+  const unchanged = openStopwatch(elapsedMs);
+  const [say, sayOfKinds] = [once(options.log), once(options.log)];
+  const about = { event: 'registration', configuration: settings.name } as const;
+  let own: Claim | undefined;
+  let served: { readonly kinds: readonly KindResource[]; readonly atMs: number } | undefined;
+  let repairs: readonly number[] = [];
+
+  /** Asks for the cluster's kinds before each write, so that a replica never removes a kind that another one has just found. */
+  async function wanted(stored: StoredConfiguration, { scope, authorities }: Loaded) {
+    const built = (kinds: readonly KindResource[]) => {
+      const configuration = configurationOf(settings, scope, kinds);
+      return { configuration, webhooks: [webhookOf(configuration, bundleOf(authorities))] };
+    };
+    const known =
+      served !== undefined && elapsedMs() - served.atMs < DISCOVERY_MS ? built(served.kinds) : undefined;
+    if (known !== undefined && isDeepStrictEqual(stored.webhooks, known.webhooks)) return known;
+    served = { kinds: await discover(), atMs: elapsedMs() };
+    return built(served.kinds);
+  }
+
+  async function write(stored: StoredConfiguration, claim: Claim, loaded: Loaded): Promise<Progress> {
+    const { configuration, webhooks } = await wanted(stored, loaded);
+    sayOfKinds(kindsEvent(configuration));
+    const annotations = { claim: JSON.stringify(claim), recordKey: loaded.recordKey };
+    const isSame = isDeepStrictEqual(stored.webhooks, webhooks);
+    options.onCompared(isSame);
+    const isAnnotated =
+      stored.annotation('claim') === annotations.claim &&
+      stored.annotation('recordKey') === annotations.recordKey;
+    if (isSame && !isAnnotated) return patch(stored, { annotations });
+    repairs = repairs.filter((atMs) => elapsedMs() - atMs < MINUTE_MS);
+    if (isSame) {
+      say({ level: 'info', ...about, result: 'current' });
+      return 'settled';
+    }
+    if (repairs.length >= MOST_REPAIRS) {
+      say({
+        level: 'warn',
+        ...about,
+        result: 'contested',
+        message: 'another tool keeps changing the webhook: see docs/registration.md',
+      });
+      return 'waiting';
+    }
+    if (await stored.patch({ annotations, webhooks })) {
+      repairs = [...repairs, elapsedMs()];
+      options.log({ level: 'info', ...about, result: 'written', rules: configuration.rules.length });
+    }
+    return 'stale';
+  }
+
+  return async (stored, loaded) => {
+    const wish = wishOf(options, loaded);
+    if (own?.wish !== wish) own = { wish, since: options.now().toISOString() };
+    if (loaded.authorities.next !== undefined && stored.annotation('renewCa') !== undefined)
+      return patch(stored, { annotations: { renewCa: null } });
+    const reason = stored.annotation('off');
+    if (reason !== undefined) {
+      options.onCompared(false);
+      say({
+        level: 'warn',
+        ...about,
+        result: 'off',
+        message: 'the webhook is switched off: nothing is judged',
+        reason,
+      });
+      return stored.webhooks.length === 0 ? 'settled' : patch(stored, { webhooks: [] });
+    }
+    const text = stored.webhooks.length === 0 ? undefined : stored.annotation('claim');
+    const move = moveOf(own, claimOf(text), unchanged(text));
+    if (move !== 'wait' && 'write' in move) return write(stored, move.write, loaded);
+    options.onCompared(false);
+    say({
+      level: 'info',
+      ...about,
+      result: 'yielded',
+      message: 'a replica with newer policies, other flags or another CA keeps the configuration',
+    });
+    return move === 'wait' ? 'waiting' : patch(stored, { annotations: { claim: JSON.stringify(move.ask) } });
+  };
+}
+
+const patch = (stored: StoredConfiguration, change: ConfigurationChange): Promise<Progress> =>
+  stored.patch(change).then(() => 'stale');
+
+/** The digest leaves out the content of the Secret and the kinds of the cluster, because replicas learn of both at different moments. */
+function wishOf({ settings, secret }: KeeperOptions, { scope, authorities, recordKey }: Loaded): string {
+  const configuration = configurationOf(settings, scope, []);
+  const kinds = new Set(
+    [...scope.kinds, ...settings.kinds].map(({ kind, group }) => `${kind}.${group ?? '*'}`),
+  );
+  const facts = [webhookOf(configuration, secret ?? bundleOf(authorities)), [...kinds].sort(), recordKey];
+  return hash('sha256', JSON.stringify(facts), 'hex').slice(0, 16);
+}
+
+function kindsEvent({ unknown, refused }: Configuration): LogEvent | undefined {
+  if (unknown.length + refused.length === 0) return undefined;
+  const kinds = { notInCluster: unknown.join(', '), neverSent: refused.join(', ') };
+  return { level: 'info', event: 'registration', result: 'kinds left out', ...kinds };
+}
+
+/** Logs an event unless it is the same as the one before. */
+export function once(log: Log): (event: LogEvent | undefined) => void {
+  let last: LogEvent | undefined;
+  return (event) => {
+    if (event !== undefined && !isDeepStrictEqual(event, last)) log(event);
+    last = event;
+  };
+}

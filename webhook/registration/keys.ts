@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shares two keys through the Secret: the key that signs records, and the key of a ledger in PostgreSQL.
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AttestError, generateKeyPair } from '../../attest/index.ts';
+import type { Teller } from '../../project/host.ts';
+import { keyOf, type OpenedKey } from '../../project/keys.ts';
+import type { LedgerPlace } from '../../project/ledger/place.ts';
+import { createFile, readText } from '../certificate.ts';
+import { damaged, type SharedSecret } from './secret.ts';
+
+const RECORD_KEY = 'key.pem';
+const LEDGER_KEY = 'ledger.key';
+/** How long a replica waits for the ledger's key, which the replica that created the ledger shares a moment later. */
+const LEDGER_KEY_SECONDS = 30;
+
+export interface SharedKeys {
+  /** The record key of all replicas. An empty Secret adopts the key of the state folder. */
+  recordKey(): Promise<OpenedKey>;
+  /** Opens the ledger with the shared key. Rejects as `open` does */
+  withLedgerKey<T>(open: () => Promise<T>): Promise<T>;
+  /** Writes keys back that the Secret has lost, and fetches a ledger key that was shared late. */
+  keep(): Promise<void>;
+}
+
+export function openSharedKeys(
+  secret: SharedSecret,
+  { state, url }: LedgerPlace,
+  { warn }: Pick<Teller, 'warn'>,
+): SharedKeys {
+  const [recordFile, ledgerFile] = [join(state, RECORD_KEY), join(state, LEDGER_KEY)];
+  let inUse: string | undefined;
+  const fetchLedgerKey = async (): Promise<void> => {
+    if ((await readText(ledgerFile)) !== undefined) return;
+    const shared = (await secret.read()).member(LEDGER_KEY);
+    if (shared !== undefined) await createFile(ledgerFile, shared);
+  };
+  const keep = async (): Promise<void> => {
+    const recordKey = inUse;
+    if (recordKey !== undefined) await secret.share(RECORD_KEY, async () => recordKey);
+    if (url === undefined) return;
+    const own = await readText(ledgerFile);
+    await (own === undefined ? fetchLedgerKey() : secret.share(LEDGER_KEY, async () => own));
+  };
+  return {
+    keep,
+    recordKey: async () => {
+      const own = await readText(recordFile);
+      // A damaged file must not reach the other replicas.
+      const ownKey = own === undefined ? undefined : keyOf(own);
+      inUse = await secret.share(RECORD_KEY, async () => own ?? generateKeyPair().privateKeyPem);
+      const key = parsedKey(inUse, secret.title);
+      if (ownKey === undefined) await createFile(recordFile, inUse);
+      if (ownKey === undefined || ownKey.signer.publicKeyPem === key.signer.publicKeyPem)
+        await createFile(join(state, 'key.pub'), key.signer.publicKeyPem);
+      else
+        warn(
+          `${secret.title} has another record key than ${JSON.stringify(recordFile)}: the key of the Secret signs from now on`,
+          'keep key.pub for the earlier records, then remove key.pem, key.pub and trust.json from the state folder',
+        );
+      return key;
+    },
+    withLedgerKey: async (open) => {
+      for (let waited = 0; ; waited += 1) {
+        if (url !== undefined) await fetchLedgerKey();
+        try {
+          // The key is shared only afterwards, when the database has shown that it is the right one.
+          return await open();
+        } catch (error) {
+          const lacksKey =
+            url !== undefined && error instanceof AttestError && error.code === 'KEY_UNREADABLE';
+          if (!lacksKey || waited >= LEDGER_KEY_SECONDS) throw error;
+        }
+        await sleep(1000);
+      }
+    },
+  };
+}
+
+function parsedKey(pem: string, title: string): OpenedKey {
+  try {
+    return keyOf(pem);
+  } catch {
+    throw damaged(title, RECORD_KEY, 'an unencrypted private key in PEM');
+  }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+// One pass of a running server: reads the configuration, then the CAs, and makes both current.
+import type { ServingCertificate } from '../certificate.ts';
+import type { ClusterApi } from '../cluster/index.ts';
+import { discoverKinds } from '../configuration/discovery.ts';
+import type { ConfigurationSettings } from '../configuration/model.ts';
+import { WebhookError } from '../error.ts';
+import type { Gauges } from '../gauges.ts';
+import type { Certificates } from './certificates.ts';
+import { type KeeperOptions, type Loaded, once, openKeeper, type Progress } from './keeper.ts';
+import { openStopwatch } from './stopwatch.ts';
+import { createConfiguration, readConfiguration, type StoredConfiguration } from './stored.ts';
+
+/** The running server, as a pass sees it. */
+export interface RegisteredServer {
+  useCertificate(certificate: ServingCertificate): void;
+  /** Whether it can answer admissions at its normal speed. */
+  isReady(): boolean;
+  readonly gauges?: Gauges;
+}
+
+export interface PassOptions extends Omit<KeeperOptions, 'settings' | 'discover'> {
+  readonly api: Pick<ClusterApi, 'ask'>;
+  /** Undefined if the server only shares a Secret, and somebody else keeps the configuration. */
+  readonly settings: ConfigurationSettings | undefined;
+  readonly server: RegisteredServer;
+  readonly certificates: Certificates;
+  /** Undefined until policies are loaded. */
+  readonly loaded: () => Omit<Loaded, 'authorities'> | undefined;
+}
+
+/** A Service sends requests to a pod only after its next readiness probe. Until then, a new webhook would refuse every request. */
+const ENDPOINTS_MS = 10_000;
+
+/** Returns the function that makes one pass. It rejects with {WebhookError} CLUSTER_* | STATE_UNUSABLE */
+export function openPass(options: PassOptions): () => Promise<Progress> {
+  const { api, settings, server, certificates } = options;
+  if (settings === undefined) return () => followSecret(options);
+  const keeper = openKeeper({ ...options, settings, discover: () => discoverKinds(api) });
+  const ready = openStopwatch(options.elapsedMs);
+  const say = once(options.log);
+  // A configuration that disappears later was deleted on purpose, as the way out of an emergency.
+  let mayCreate = true;
+
+  async function onMissing(name: string): Promise<Progress> {
+    options.onCompared(false);
+    if (!mayCreate) {
+      const message =
+        'the configuration is missing, so nothing is judged: it is filled as soon as somebody creates it';
+      say({ level: 'warn', event: 'registration', configuration: name, result: 'missing', message });
+      return 'settled';
+    }
+    await createConfiguration(api, name).catch((error: unknown) => {
+      if (!(error instanceof WebhookError && error.code === 'CLUSTER_REFUSED')) throw error;
+    });
+    mayCreate = false;
+    return 'stale';
+  }
+
+  const isReachable = (stored: StoredConfiguration, readyMs: number): boolean =>
+    stored.webhooks.length > 0 || 'url' in settings.target || readyMs >= ENDPOINTS_MS;
+
+  return async () => {
+    const readyMs = ready(server.isReady() ? 'ready' : undefined);
+    // The certificate must follow the CAs even if the configuration cannot be read.
+    const stored = await readConfiguration(api, settings.name).catch(async (error: unknown) => {
+      await certificates.advance(undefined, server.useCertificate);
+      throw error;
+    });
+    mayCreate &&= stored === undefined;
+    const authorities = await certificates.advance(stored, server.useCertificate);
+    const loaded = options.loaded();
+    if (authorities === undefined) return 'stale';
+    if (loaded === undefined || !server.isReady()) return 'waiting';
+    if (stored === undefined) return onMissing(settings.name);
+    say(undefined);
+    if (!isReachable(stored, readyMs)) return 'waiting';
+    const progress = await keeper(stored, { ...loaded, authorities });
+    const isChanging =
+      (authorities.next ?? authorities.previous) !== undefined && stored.annotation('off') === undefined;
+    return progress === 'settled' && isChanging ? 'waiting' : progress;
+  };
+}
+
+async function followSecret({ certificates, server }: PassOptions): Promise<Progress> {
+  return (await certificates.advance(undefined, server.useCertificate)) === undefined ? 'stale' : 'settled';
+}

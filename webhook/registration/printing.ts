@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the configuration that `serve --print-manifest` prints.
+import type { Project } from '../../engine/context/project.ts';
+import type { JudgeParts } from '../../engine/review/packed.ts';
+import type { Host, Teller } from '../../project/host.ts';
+import { bundleOf, ensureCertificate } from '../certificate.ts';
+import type { Connection } from '../cluster/index.ts';
+import { discoverKinds } from '../configuration/discovery.ts';
+import { type ConfigurationSettings, configurationOf } from '../configuration/model.ts';
+import { scopeOf } from '../configuration/scope.ts';
+import { manifestOf } from '../manifest.ts';
+import { openSecret } from './secret.ts';
+import { secretStore } from './secret_store.ts';
+
+export interface PrintRequest {
+  readonly settings: ConfigurationSettings;
+  /** The policies of the server; undefined if they add no kinds. */
+  readonly parts: JudgeParts | undefined;
+  readonly project: Project | undefined;
+  /** The state folder, and the names that its certificate needs. */
+  readonly directory: string;
+  readonly names: readonly string[];
+  readonly connection: Connection | undefined;
+  readonly secret: string | undefined;
+}
+
+/** Returns the configuration as YAML, and creates the CA if there is none. Rejects with {WebhookError} STATE_UNUSABLE | CLUSTER_* */
+export async function printedConfiguration(request: PrintRequest, system: Host & Teller): Promise<string> {
+  const { settings, parts, project, connection } = request;
+  const served = connection === undefined ? [] : await discoverKinds(connection.api);
+  const configuration = configurationOf(settings, scopeOf(parts, project), served);
+  if (configuration.unknown.length > 0)
+    system.warn(
+      `the configuration leaves out kinds whose resources are unknown: ${configuration.unknown.join(', ')}`,
+      connection === undefined
+        ? 'add --kubeconfig FILE, so that the API server can name them'
+        : 'print the configuration again when their CustomResourceDefinitions are installed',
+    );
+  return manifestOf(configuration, await bundleFor(request, system.now));
+}
+
+async function bundleFor(
+  { connection, secret, directory, names }: PrintRequest,
+  now: () => Date,
+): Promise<string> {
+  if (connection === undefined || secret === undefined)
+    return (await ensureCertificate({ directory, names, now: now() })).caCert;
+  const store = secretStore({
+    secret: openSecret(connection, secret),
+    replica: connection.replica,
+    directory,
+    now,
+  });
+  return bundleOf((await store.read()).authorities);
+}

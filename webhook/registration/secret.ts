@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and writes the Secret that replicas share. Every write names the resource version that was read, so the first writer wins.
+import { at, isRecord, textAt } from '../../attest/members.ts';
+import type { Connection } from '../cluster/index.ts';
+import { WebhookError } from '../error.ts';
+
+/** The Secret as it was read. */
+export interface SecretContent {
+  /** The decoded text of a member; undefined if it is missing or empty. */
+  member(name: string): string | undefined;
+  /** Sets members, and removes those that are undefined. Resolves with false if the Secret has changed since it was read. */
+  write(members: Readonly<Record<string, string | undefined>>): Promise<boolean>;
+}
+
+export interface SharedSecret {
+  /** `Secret "namespace/name"`, for messages. */
+  readonly title: string;
+  /** The path for a watch of this Secret alone. */
+  readonly watchPath: string;
+  /** Reads the Secret. A missing one is empty, and a write tries to create it. Rejects with {WebhookError} CLUSTER_* */
+  read(): Promise<SecretContent>;
+  /** Returns a member. If it is missing, stores the value from `make`, unless another replica stores one first. */
+  share(name: string, make: () => Promise<string>): Promise<string>;
+}
+
+/** Each conflict means that another replica has written, so a few attempts are enough. */
+export const ATTEMPTS = 20;
+
+export function openSecret({ api, namespace }: Connection, name: string): SharedSecret {
+  const collection = `/api/v1/namespaces/${namespace}/secrets`;
+  const title = `Secret ${JSON.stringify(`${namespace}/${name}`)}`;
+  const create = async (data: object): Promise<boolean> => {
+    const metadata = { name, labels: { 'app.kubernetes.io/name': 'countersign' } };
+    const body = { apiVersion: 'v1', kind: 'Secret', metadata, data };
+    const missing = (cause?: unknown): WebhookError =>
+      new WebhookError('CLUSTER_REFUSED', `${title} is missing, and this server cannot create it`, {
+        hint: `create it empty: kubectl create secret generic ${name} --namespace ${namespace}`,
+        cause,
+      });
+    const { status } = await api.ask({ method: 'POST', path: collection, body }).catch((cause: unknown) => {
+      throw cause instanceof WebhookError && cause.code === 'CLUSTER_REFUSED' ? missing(cause) : cause;
+    });
+    if (status === 404) throw missing();
+    return status !== 409;
+  };
+  const read = async (): Promise<SecretContent> => {
+    const path = `${collection}/${name}`;
+    const { value } = await api.ask({ path });
+    return {
+      member: (member) => Buffer.from(textAt(value, 'data', member) ?? '', 'base64').toString() || undefined,
+      write: async (members) => {
+        const data = Object.entries(members).map(
+          ([key, text]) => [key, text === undefined ? null : Buffer.from(text).toString('base64')] as const,
+        );
+        if (!isRecord(value)) return create(Object.fromEntries(data.filter(([, text]) => text !== null)));
+        const body = {
+          metadata: { resourceVersion: at(value, 'metadata', 'resourceVersion') },
+          data: Object.fromEntries(data),
+        };
+        const { status } = await api.ask({
+          method: 'PATCH',
+          path,
+          body,
+          contentType: 'application/merge-patch+json',
+        });
+        return status < 300;
+      },
+    };
+  };
+  const share: SharedSecret['share'] = async (member, make) => {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+      const content = await read();
+      const value = content.member(member);
+      if (value !== undefined) return value;
+      await content.write({ [member]: await make() });
+    }
+    throw contended(title);
+  };
+  return { title, watchPath: `${collection}?fieldSelector=metadata.name%3D${name}`, read, share };
+}
+
+export const contended = (title: string): WebhookError =>
+  new WebhookError(
+    'CLUSTER_UNAVAILABLE',
+    `${title} changed during each of ${ATTEMPTS} attempts to write it`,
+    {
+      hint: 'stop the tool that keeps resetting its data',
+    },
+  );
+
+/** The error for a member that cannot be used. Such a member is never replaced, because other replicas may still use it. */
+export const damaged = (title: string, member: string, expected: string): WebhookError =>
+  new WebhookError('STATE_UNUSABLE', `${member} in ${title} must hold ${expected}`, {
+    hint: 'restore the Secret from a backup, or remove this member: a running replica then writes its own back',
+  });

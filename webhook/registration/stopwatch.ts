@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** Takes what is observed now, and returns for how many milliseconds it has been the same. Undefined resets the time to 0. */
+export type Stopwatch = (observed: string | undefined) => number;
+
+/** @param elapsedMs a monotonic clock */
+export function openStopwatch(elapsedMs: () => number): Stopwatch {
+  let last: string | undefined;
+  let sinceMs = 0;
+  return (observed) => {
+    const nowMs = elapsedMs();
+    if (observed === undefined || observed !== last) sinceMs = nowMs;
+    last = observed;
+    return nowMs - sinceMs;
+  };
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ValidatingWebhookConfiguration as the cluster has it, and its annotations.
+import { at, listAt, textAt } from '../../attest/members.ts';
+import type { ClusterApi } from '../cluster/index.ts';
+import { CONFIGURATIONS } from '../configuration/model.ts';
+
+export const ANNOTATIONS = {
+  /** Set by an operator, with a reason as its value: the configuration stays without webhooks. */
+  off: 'countersign.dev/off',
+  /** Set by an operator to change the CA. A server removes it when the change has begun. */
+  renewCa: 'countersign.dev/renew-ca',
+  /** Set by an operator. Each new value makes every replica renew its certificate. */
+  renewCertificates: 'countersign.dev/renew-certificates',
+  /** Set by servers: the public key that verifies their records, in PEM. */
+  recordKey: 'countersign.dev/record-key',
+  /** Set by servers (claim.ts). */
+  claim: 'countersign.dev/claim',
+} as const;
+
+export type AnnotationName = keyof typeof ANNOTATIONS;
+
+/** A change of the configuration. An annotation that is null is removed. */
+export interface ConfigurationChange {
+  readonly annotations?: Partial<Record<AnnotationName, string | null>>;
+  readonly webhooks?: readonly object[];
+}
+
+/** The configuration as it was read. */
+export interface StoredConfiguration {
+  readonly webhooks: readonly unknown[];
+  /** The CAs that the first webhook trusts, in PEM. */
+  readonly caBundle: string;
+  annotation(name: AnnotationName): string | undefined;
+  /** Resolves with false if the object has changed or was deleted since it was read. */
+  patch(change: ConfigurationChange): Promise<boolean>;
+}
+
+/** Reads the configuration; undefined if it is missing. Rejects with {WebhookError} CLUSTER_* */
+export async function readConfiguration(
+  api: Pick<ClusterApi, 'ask'>,
+  name: string,
+): Promise<StoredConfiguration | undefined> {
+  const path = `${CONFIGURATIONS}/${name}`;
+  const { value } = await api.ask({ path });
+  if (value === undefined) return undefined;
+  const webhooks = listAt(value, 'webhooks');
+  return {
+    webhooks,
+    caBundle: Buffer.from(textAt(webhooks[0], 'clientConfig', 'caBundle') ?? '', 'base64').toString(),
+    annotation: (key) => {
+      const text = at(value, 'metadata', 'annotations', ANNOTATIONS[key]);
+      return typeof text === 'string' ? text : undefined;
+    },
+    patch: async (change) => {
+      const metadata = {
+        resourceVersion: at(value, 'metadata', 'resourceVersion'),
+        annotations: annotationsOf(change),
+      };
+      const body = { metadata, webhooks: change.webhooks };
+      const { status } = await api.ask({
+        method: 'PATCH',
+        path,
+        body,
+        contentType: 'application/merge-patch+json',
+      });
+      return status < 300;
+    },
+  };
+}
+
+/** Creates the configuration without webhooks, unless it exists. Rejects with {WebhookError} CLUSTER_* */
+export async function createConfiguration(api: Pick<ClusterApi, 'ask'>, name: string): Promise<void> {
+  const metadata = { name, labels: { 'app.kubernetes.io/name': 'countersign' } };
+  const body = {
+    apiVersion: 'admissionregistration.k8s.io/v1',
+    kind: 'ValidatingWebhookConfiguration',
+    metadata,
+  };
+  await api.ask({ method: 'POST', path: CONFIGURATIONS, body });
+}
+
+function annotationsOf({ annotations = {} }: ConfigurationChange): Record<string, string | null> {
+  const values = new Map(Object.entries(annotations));
+  return Object.fromEntries(
+    Object.entries(ANNOTATIONS).flatMap(([name, key]) => {
+      const value = values.get(name);
+      return value === undefined ? [] : [[key, value]];
+    }),
+  );
+}
