@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { FINALIZER_REMOVAL } from '../../webhook/configuration/conditions.ts';
+import { FIXED_CONDITIONS } from '../../webhook/configuration/conditions.ts';
 import { WebhookError, webhookManifest } from '../../webhook/index.ts';
 import { expectThrown } from '../expect.ts';
 import { CA } from './harness.ts';
@@ -35,15 +35,7 @@ describe('the webhook configuration', () => {
               { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['kube-system', 'security'] },
             ],
           },
-          matchConditions: [
-            {
-              name: 'not-kubernetes-own-roles',
-              expression:
-                "request.kind.group != 'rbac.authorization.k8s.io' || !(request.userInfo.username in " +
-                "['system:apiserver', 'system:serviceaccount:kube-system:clusterrole-aggregation-controller'])",
-            },
-            { name: 'not-only-removing-finalizers', expression: FINALIZER_REMOVAL.expression },
-          ],
+          matchConditions: FIXED_CONDITIONS.map(({ name, expression }) => ({ name, expression })),
           clientConfig: {
             service: { name: 'countersign', namespace: 'security', port: 443, path: '/v1/admit' },
             caBundle: Buffer.from(CA).toString('base64'),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The match conditions of the configuration, in CEL. The API server evaluates them itself, so they hold while the webhook is down.
 // A request reaches the webhook only if all of them are true. An error in one of them refuses the request.
+import { CONTROLLER_MANAGER, OWN_WRITES, type OwnWrite } from '../../engine/cluster/writers.ts';
 
 /** One match condition. */
 export interface Condition {
@@ -13,19 +14,31 @@ export interface Condition {
 const text = (value: string): string => `'${value.replaceAll(/['\\]/g, '\\$&')}'`;
 const list = (values: readonly string[]): string => `[${values.map(text).join(', ')}]`;
 
-const KEEPERS_OF_ROLES = [
-  'system:apiserver',
-  'system:serviceaccount:kube-system:clusterrole-aggregation-controller',
-];
+/** True unless all of the expressions are. */
+const unless = (...expressions: readonly string[]): string => `!(${expressions.join(' && ')})`;
 
-/** Leaves out what Kubernetes itself must write. */
-export const ownWrites = (): readonly Condition[] => [
-  {
-    why: 'changes that Kubernetes itself makes to its roles',
-    name: 'not-kubernetes-own-roles',
-    expression: `request.kind.group != 'rbac.authorization.k8s.io' || !(request.userInfo.username in ${list(KEEPERS_OF_ROLES)})`,
-  },
-];
+const byUser = (users: readonly string[]): string => `request.userInfo.username in ${list(users)}`;
+const IS_UPDATE = "request.operation == 'UPDATE'";
+
+/** A request leaves out an empty name or namespace. */
+const requestHas = (member: string, value: string | undefined): readonly string[] =>
+  value === undefined ? [] : [`has(request.${member}) && request.${member} == ${text(value)}`];
+
+const ownWrite = (
+  { why, users, operations, group, kinds, name, namespace }: OwnWrite,
+  index: number,
+): Condition => ({
+  why: `a write of Kubernetes itself: ${why}`,
+  name: `not-kubernetes-own-write-${index + 1}`,
+  expression: unless(
+    byUser(users),
+    `request.operation in ${list(operations)}`,
+    ...(group === undefined ? [] : [`request.kind.group == ${text(group)}`]),
+    ...(kinds === undefined ? [] : [`request.kind.kind in ${list(kinds)}`]),
+    ...requestHas('name', name),
+    ...requestHas('namespace', namespace),
+  ),
+});
 
 /** True if two maps are equal apart from some keys. */
 const sameBut = (now: string, before: string, keys: readonly string[]): string =>
@@ -38,29 +51,62 @@ const BOOKKEEPING = ['generation', 'managedFields', 'resourceVersion'];
  * Leaves out an update that does nothing but remove finalizers, so that deletions finish without the webhook. The whole object is
  * compared: an update that also changes an image is judged, even if the object is being deleted (CVE-2023-34091).
  */
-export const FINALIZER_REMOVAL: Condition = {
+const FINALIZER_REMOVAL: Condition = {
   why: 'updates that only remove finalizers',
   name: 'not-only-removing-finalizers',
-  expression: `!(${[
-    "request.operation == 'UPDATE'",
+  expression: unless(
+    IS_UPDATE,
     'has(oldObject.metadata.finalizers)',
     '(!has(object.metadata.finalizers) || size(object.metadata.finalizers) < size(oldObject.metadata.finalizers) && object.metadata.finalizers.all(f, f in oldObject.metadata.finalizers))',
     sameBut('object.metadata', 'oldObject.metadata', ['finalizers', ...BOOKKEEPING]),
     sameBut('object', 'oldObject', ['metadata']),
-  ].join(' && ')})`,
+  ),
 };
+
+/** The garbage collector orphans objects. As the controller manager it has the user of all controllers, so the content must decide. */
+const OWNER_CHANGE: Condition = {
+  why: 'updates of the controller manager that only change owners',
+  name: 'not-only-owners-by-kubernetes',
+  expression: unless(
+    byUser([CONTROLLER_MANAGER]),
+    IS_UPDATE,
+    sameBut('object.metadata', 'oldObject.metadata', ['ownerReferences', ...BOOKKEEPING]),
+    sameBut('object', 'oldObject', ['metadata']),
+  ),
+};
+
+/** The deployment controller ignores a refusal of this write, and the rollout then stands until its deadline. */
+const SCALING_DOWN: Condition = {
+  why: 'the deployment controller when it scales a ReplicaSet down',
+  name: 'not-scaling-down-by-kubernetes',
+  expression: unless(
+    byUser(['system:serviceaccount:kube-system:deployment-controller', CONTROLLER_MANAGER]),
+    IS_UPDATE,
+    "request.kind.group == 'apps' && request.kind.kind == 'ReplicaSet'",
+    'object.spec.replicas < oldObject.spec.replicas',
+    sameBut('object.spec', 'oldObject.spec', ['replicas']),
+  ),
+};
+
+/** The conditions of every configuration. */
+export const FIXED_CONDITIONS: readonly Condition[] = [
+  ...OWN_WRITES.map(ownWrite),
+  OWNER_CHANGE,
+  SCALING_DOWN,
+  FINALIZER_REMOVAL,
+];
 
 /** Leaves out the status that a controller writes to a kind without the subresource `status`, such as Argo CD's Application. */
 export const STATUS_UPDATE: Condition = {
   why: 'updates that only change the status',
   name: 'not-only-status',
-  expression: `!(${[
-    "request.operation == 'UPDATE'",
+  expression: unless(
+    IS_UPDATE,
     'has(object.status)',
     '(!has(oldObject.status) || object.status != oldObject.status)',
     sameBut('object.metadata', 'oldObject.metadata', BOOKKEEPING),
     sameBut('object', 'oldObject', ['metadata', 'status']),
-  ].join(' && ')})`,
+  ),
 };
 
 /**

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The one model of the ValidatingWebhookConfiguration. `--print-manifest` prints it, and `--register` writes it to the cluster.
-import {
-  type Condition,
-  FINALIZER_REMOVAL,
-  namespaceLabels,
-  ownWrites,
-  STATUS_UPDATE,
-} from './conditions.ts';
+import { type Condition, FIXED_CONDITIONS, namespaceLabels, STATUS_UPDATE } from './conditions.ts';
 import { type KindResource, type ResolvedKinds, resolveKinds, type WantedKind } from './kinds.ts';
 import { FIXED_RULES, type ResourceRule } from './rules.ts';
 import type { PolicyScope } from './scope.ts';
@@ -63,8 +57,7 @@ export function configurationOf(
     address: addressOf(settings.target),
     exempt: [...new Set(['kube-system', ...settings.exempt])],
     conditions: [
-      ...ownWrites(),
-      FINALIZER_REMOVAL,
+      ...FIXED_CONDITIONS,
       ...(rules.length > 0 ? [STATUS_UPDATE] : []),
       ...(hasLabels ? [namespaceLabels(scope.namespaceLabels, areJudged)] : []),
     ],

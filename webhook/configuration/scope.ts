@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives from the policies and the Project what the webhook must be asked about, besides the fixed rules.
-import { at, isRecord, listAt, textAt } from '../../attest/members.ts';
+import { listAt } from '../../attest/members.ts';
+import { selectorKeys } from '../../engine/context/namespaces.ts';
 import type { Project } from '../../engine/context/project.ts';
 import type { JudgeParts, PackedRules } from '../../engine/review/packed.ts';
 import { kindNamed, type WantedKind } from './kinds.ts';
@@ -39,10 +40,7 @@ export function scopeOf(parts: JudgeParts | undefined, started: Project | undefi
     ...WORKLOADS,
   ];
   const selecting = parts === undefined ? started : mapping;
-  const keys = (selecting?.environments ?? []).flatMap((environment) =>
-    labelKeysOf(at(environment, 'namespaceSelector')),
-  );
-  return { kinds, namespaceLabels: [...new Set(keys)].sort() };
+  return { kinds, namespaceLabels: selecting === undefined ? [] : selectorKeys(selecting) };
 }
 
 function ruleSetsOf(parts: JudgeParts | undefined): readonly PackedRules[] {
@@ -54,9 +52,3 @@ const kindsOfRules = ({ policies }: PackedRules): readonly WantedKind[] =>
   policies
     .flatMap(({ parts }) => (parts.kind === 'compiled' ? listAt(parts.compiled, 'kinds') : []))
     .flatMap((name) => kindNamed(String(name)) ?? []);
-
-function labelKeysOf(selector: unknown): readonly string[] {
-  const labels = at(selector, 'matchLabels');
-  const expressions = listAt(selector, 'matchExpressions').flatMap((one) => textAt(one, 'key') ?? []);
-  return [...(isRecord(labels) ? Object.keys(labels) : []), ...expressions];
-}
