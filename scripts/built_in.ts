@@ -15,6 +15,21 @@ const FILES: Readonly<Record<string, Exports>> = {
   cipher: { '@noble/ciphers/salsa.js': ['xsalsa20poly1305'] },
   markdown: { marked: ['Lexer'] },
   metrics: { 'prom-client': ['Counter', 'Gauge', 'Histogram', 'Registry'] },
+  traces: {
+    '@opentelemetry/api': ['defaultTextMapGetter', 'ROOT_CONTEXT', 'SpanKind', 'SpanStatusCode', 'trace'],
+    '@opentelemetry/core': ['ExportResultCode', 'parseKeyPairsIntoRecord', 'W3CTraceContextPropagator'],
+    '@opentelemetry/exporter-trace-otlp-proto': ['OTLPTraceExporter'],
+    '@opentelemetry/resources': ['defaultResource', 'resourceFromAttributes'],
+    '@opentelemetry/sdk-trace': [
+      'BatchSpanProcessor',
+      'ParentBasedSampler',
+      'TraceIdRatioBasedSampler',
+      'TracerProvider',
+    ],
+  },
+  // All exporters have the same name, so each needs its own file.
+  traces_grpc: { '@opentelemetry/exporter-trace-otlp-grpc': ['OTLPTraceExporter'] },
+  traces_json: { '@opentelemetry/exporter-trace-otlp-http': ['OTLPTraceExporter'] },
   x509: {
     asn1js: ['BitString', 'Integer', 'OctetString', 'Utf8String'],
     pkijs: [
@@ -54,13 +69,7 @@ export async function buildPackages(root: string): Promise<readonly PackageFile[
   const folders = new Set(built.flatMap(({ folders }) => folders));
   return [
     ...built.map(({ name, text }) => ({ name, text })),
-    {
-      name: 'LICENSES.txt',
-      text: [...folders]
-        .sort()
-        .map((folder) => licenceOf(root, folder))
-        .join('\n'),
-    },
+    { name: 'LICENSES.txt', text: licencesOf(root, [...folders].sort()) },
   ];
 }
 
@@ -97,8 +106,19 @@ function foldersIn({ outputs }: Metafile): readonly string[] {
 
 const LEGAL = /^(?:licen[cs]e|copying|notice)(?:[.-].*)?$/i;
 
+/** The licences of packages. A text that several packages have stands once, below all their names. */
+function licencesOf(root: string, folders: readonly string[]): string {
+  const byText = Map.groupBy(
+    folders.map((folder) => licenceOf(root, folder)),
+    ({ text }) => text,
+  );
+  return [...byText]
+    .map(([text, packages]) => `${packages.map(({ title }) => title).join('\n')}\n\n${text}\n`)
+    .join('\n');
+}
+
 /** Name, version and licence texts of a package. Some packages state their licence only by its name. */
-function licenceOf(root: string, folder: string): string {
+function licenceOf(root: string, folder: string): { readonly title: string; readonly text: string } {
   const place = join(root, folder);
   const { name, version, license }: Readonly<Record<string, string>> = JSON.parse(
     readFileSync(join(place, 'package.json'), 'utf8'),
@@ -107,5 +127,5 @@ function licenceOf(root: string, folder: string): string {
     .filter((file) => LEGAL.test(file))
     .sort()
     .map((file) => readFileSync(join(place, file), 'utf8').trim());
-  return `${[`=== ${name} ${version} (${license})`, ...texts].join('\n\n')}\n`;
+  return { title: `=== ${name} ${version} (${license})`, text: texts.join('\n\n') };
 }

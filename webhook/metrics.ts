@@ -2,6 +2,7 @@
 
 import { Counter, type CounterConfiguration, Gauge, Histogram, Registry } from 'prom-client';
 import type { Growth } from '../attest/ledger/growth.ts';
+import { openRuleCounts, type RuleCounts } from './by_rule.ts';
 import { GAUGES, type Gauges, openGauges } from './gauges.ts';
 
 /** The classes of objects in metrics. The kind itself is not a label, because callers could then create any number of time series. */
@@ -18,6 +19,12 @@ export interface Sample {
 /** The metrics of one server. */
 export interface Metrics {
   admission(sample: Sample): void;
+  /** Counts the rules that reported something about one admission. `namespace` is empty for a cluster-scoped object. */
+  rules(rules: Readonly<Record<keyof typeof BY_RULE, readonly string[]>>, namespace: string): void;
+  /** Measures one phase of an admission. */
+  phase(phase: string, durationMs: number): void;
+  /** Counts a write of a Kubernetes event, or an event that had no room in the queue. */
+  readonly event: (result: 'written' | 'failed' | 'dropped') => void;
   /** Counts a set that was checked and answered. */
   check(verdict: Sample['verdict']): void;
   /** Counts a failure or a refused request by its error code. */
@@ -35,6 +42,19 @@ export interface Metrics {
 }
 
 const DURATION_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+/** Most phases take less than a millisecond. */
+const PHASE_SECONDS = [0.0001, 0.00025, 0.0005, ...DURATION_SECONDS];
+const BY_RULE = {
+  denied: ['countersign_denials_total', 'Admissions that this rule denied.'],
+  wouldDeny: [
+    'countersign_would_deny_total',
+    'Admissions that this rule would deny if it were fully enforced.',
+  ],
+  existing: [
+    'countersign_existing_total',
+    'Admissions in which a finding of this rule passed because it existed before.',
+  ],
+} as const;
 
 /**
  * @param growth the size of the ledger as it was measured last
@@ -46,7 +66,7 @@ export function openMetrics(
 ): Metrics {
   const registry = new Registry();
   const registers = [registry];
-  const { decisions, checks, appends, heartbeats, errors, refreshes } = openCounters(registers);
+  const { decisions, checks, appends, heartbeats, errors, refreshes, events } = openCounters(registers);
   const durations = new Histogram({
     name: 'countersign_admission_duration_seconds',
     help: 'From the first byte of an admission to its answer.',
@@ -54,6 +74,16 @@ export function openMetrics(
     buckets: DURATION_SECONDS,
     registers,
   });
+  const phases = new Histogram({
+    name: 'countersign_admission_phase_seconds',
+    help: 'Time that admissions spend in each phase.',
+    labelNames: ['phase'],
+    buckets: PHASE_SECONDS,
+    registers,
+  });
+  const denied = byRule(BY_RULE.denied, registers);
+  const wouldDeny = byRule(BY_RULE.wouldDeny, registers);
+  const existing = byRule(BY_RULE.existing, registers);
   let inFlight = 0;
   new Gauge({
     name: 'countersign_admissions_in_flight',
@@ -67,7 +97,7 @@ export function openMetrics(
   openPublished(registers, gauges);
   const ready = new Gauge({
     name: 'countersign_ready',
-    help: '1 when policies, keys and ledger are loaded and the server is not draining.',
+    help: '1 while /readyz succeeds.',
     registers,
   });
   return {
@@ -75,6 +105,13 @@ export function openMetrics(
       decisions({ verdict, operation, kind });
       durations.observe({ verdict }, durationMs / 1000);
     },
+    rules(rules, namespace) {
+      denied.add(rules.denied, namespace);
+      wouldDeny.add(rules.wouldDeny, namespace);
+      existing.add(rules.existing, namespace);
+    },
+    phase: (phase, durationMs) => phases.observe({ phase }, durationMs / 1000),
+    event: (result) => events({ result }),
     check: (verdict) => checks({ verdict }),
     failure: (code) => errors({ code }),
     append: (result) => appends({ result }),
@@ -87,6 +124,21 @@ export function openMetrics(
     text: () => registry.metrics(),
     contentType: registry.contentType,
   };
+}
+
+function byRule([name, help]: readonly [string, string], registers: Registry[]): RuleCounts {
+  const counts = openRuleCounts();
+  new Counter({
+    name,
+    help,
+    labelNames: ['rule', 'namespace'],
+    registers,
+    collect() {
+      this.reset();
+      for (const { labels, value } of counts.read()) this.inc(labels, value);
+    },
+  });
+  return counts;
 }
 
 function openPublished(registers: Registry[], gauges: Gauges): void {
@@ -121,8 +173,8 @@ function openSizes(registers: Registry[], growth: () => Growth | undefined): voi
     });
   };
   gauge('records', 'Records in the ledger.', ({ records }) => records);
-  gauge('bytes', 'Size of the state folder.', ({ bytes }) => bytes);
-  gauge('free_bytes', 'Free space on the disk of the ledger.', ({ freeBytes }) => freeBytes);
+  gauge('bytes', 'Size of the state folder, or of the tables in PostgreSQL.', ({ bytes }) => bytes);
+  gauge('free_bytes', 'Free space on the disk of the state folder.', ({ freeBytes }) => freeBytes);
   gauge('growth_bytes_per_day', 'Growth by the records of the last week.', ({ bytesPerDay }) => bytesPerDay);
   gauge('full_timestamp_seconds', 'When the disk will be full at this rate.', ({ fullAt }) =>
     fullAt === undefined ? undefined : fullAt / 1000,
@@ -158,6 +210,12 @@ const openCounters = (registers: Registry[]) => ({
     name: 'countersign_errors_total',
     help: 'Requests without a Decision, by error code.',
     labelNames: ['code'],
+    registers,
+  }),
+  events: tallied({
+    name: 'countersign_events_total',
+    help: 'Writes of Kubernetes events, by result.',
+    labelNames: ['result'],
     registers,
   }),
   refreshes: tallied({

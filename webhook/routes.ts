@@ -12,6 +12,8 @@ export interface RoutesFrame {
   readonly log: Log;
   /** The reasons why the server is not ready; empty if it is. */
   readonly notReady: () => readonly string[];
+  /** The reasons of the parts that fail. A replica may be ready despite them. */
+  readonly troubles?: () => readonly string[];
   /** If set, `/metrics` requires it as a bearer token. Otherwise `/metrics` answers only callers on this machine. */
   readonly metricsToken?: string;
 }
@@ -23,7 +25,9 @@ export function createRoutes(frame: RoutesFrame): RequestListener {
   app.get('/healthz', (_, response) => void response.json({ status: 'ok' }));
   app.get('/readyz', (_, response) => {
     const reasons = frame.notReady();
-    if (reasons.length === 0) response.json({ status: 'ready' });
+    const troubles = frame.troubles?.() ?? [];
+    if (reasons.length === 0)
+      response.json({ status: 'ready', ...(troubles.length === 0 ? {} : { troubles }) });
     else response.status(503).json({ status: 'not ready', reasons });
   });
   app.get('/metrics', async (request, response) => {

@@ -8,14 +8,18 @@ import { type CheckService, openCheckEndpoint } from './checking/index.ts';
 import { httpsServer, listen, replaceCertificate, type TlsIdentity } from './connections/https.ts';
 import type { Readers } from './connections/readers.ts';
 import { watch } from './connections/traffic.ts';
-import type { Gauges } from './gauges.ts';
+import { type Gauges, openGauges } from './gauges.ts';
 import { checkBounds, DEFAULT_LIMITS, type Limits } from './limits.ts';
 import { failureEvent, type Log, policiesEvent } from './log.ts';
 import { type Metrics, openMetrics } from './metrics.ts';
+import { type Monitoring, type MonitoringSettings, startMonitoring } from './monitoring/monitoring.ts';
 import { answerBroken } from './reply.ts';
 import { createRoutes } from './routes.ts';
 
 export type { TlsIdentity };
+
+/** A certificate with its key. `caCert` (PEM, one or more CAs) is only for the metric about its expiry. */
+export type ServedIdentity = TlsIdentity & { readonly caCert?: string };
 
 /** The settings of a webhook server. The caller also provides the judge, the clock and the ids. */
 export interface ServerOptions extends Admission {
@@ -23,9 +27,9 @@ export interface ServerOptions extends Admission {
   readonly host: string;
   /** 0 selects a free port. */
   readonly port: number;
-  readonly tls: TlsIdentity;
+  readonly tls: ServedIdentity;
   /** Returns the current certificate. Called at intervals while the server runs. */
-  readonly renew?: () => Promise<TlsIdentity>;
+  readonly renew?: () => Promise<ServedIdentity>;
   /** Reloads the policies at intervals. If a reload fails, the previous policies remain in use. */
   readonly refresh?: {
     readonly intervalMs: number;
@@ -48,6 +52,8 @@ export interface ServerOptions extends Admission {
   readonly growth?: () => Growth | undefined;
   /** The gauges that other parts of the server publish. */
   readonly gauges?: Gauges;
+  /** Switches on the probes of the storage, Kubernetes events and traces. */
+  readonly monitoring?: MonitoringSettings;
   readonly metricsToken?: string;
   readonly limits?: Partial<Limits>;
   /** The memory limit of the process in bytes; 0 or absent if there is none. */
@@ -60,7 +66,7 @@ export interface WebhookServer {
   readonly url: string;
   readonly port: number;
   /** Replaces the certificate for new connections. Open connections continue. */
-  useCertificate(tls: TlsIdentity): void;
+  useCertificate(tls: ServedIdentity): void;
   /**
    * Stops the server: `/readyz` fails, new connections are refused, open requests are finished, the remaining connections are closed and
    * `release` is called. Resolves at the end. Further calls return the same promise.
@@ -78,24 +84,33 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   const o = { ...options, log: harmless(options.log) };
   const check = { ...DEFAULT_LIMITS.check, ...checkBounds(o.memory ?? 0) };
   const limits: Limits = { ...DEFAULT_LIMITS, check, ...o.limits };
-  const metrics = openMetrics(o.growth, o.gauges);
-  const state: { draining: boolean; refresh: Promise<void> | undefined } = {
+  const { gauges = openGauges() } = o;
+  const metrics = openMetrics(o.growth, gauges);
+  const state: { draining: boolean; withdrawn: boolean; refresh: Promise<void> | undefined } = {
     draining: false,
+    withdrawn: false,
     refresh: undefined,
   };
-  const notReady = (): readonly string[] => [
+  let monitoring: Monitoring | undefined;
+  const notStarted = (): readonly string[] => [
     ...(state.draining ? ['draining'] : []),
     ...(o.isWarm?.() === false || o.readers?.isWarm() === false ? ['warming up'] : []),
     ...(o.notReady?.() ?? []),
   ];
+  const troubles = (): readonly string[] => monitoring?.readiness.reasons() ?? [];
+  const notReady = (): readonly string[] => [
+    ...notStarted(),
+    ...(monitoring?.readiness.standing() === 'withdrawn' ? troubles() : []),
+  ];
   const endpoint = openEndpoint({
-    admission: counted(o, metrics),
+    admission: counted(o, metrics, () => monitoring?.health),
+    onAnswered: (answered) => monitoring?.answered(answered),
     limits,
     metrics,
     log: o.log,
     // Requests on open connections are still answered while the server stops.
     notReady: () => o.notReady?.() ?? [],
-    isDraining: () => state.draining,
+    isDraining: () => state.draining || state.withdrawn,
   });
   const checks = openCheckEndpoint({
     service: o.checks,
@@ -108,7 +123,13 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     newId: o.newId,
   });
   const { metricsToken } = o;
-  const routes = createRoutes({ metrics, log: o.log, notReady, ...(metricsToken ? { metricsToken } : {}) });
+  const routes = createRoutes({
+    metrics,
+    log: o.log,
+    notReady,
+    troubles,
+    ...(metricsToken ? { metricsToken } : {}),
+  });
   const server = httpsServer(o.tls, limits);
   answerBroken(server, o.log);
   const traffic = watch(server);
@@ -123,9 +144,24 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   server.on('error', (error) => o.log(failureEvent(error, {})));
   const url = `https://${o.host.includes(':') ? `[${o.host}]` : o.host}:${port}`;
   o.log({ level: 'info', event: 'listening', url });
-  const useCertificate = ({ key, cert }: TlsIdentity): void => {
+  if (o.monitoring !== undefined) {
+    const isStarted = (): boolean => notStarted().length === 0;
+    monitoring = await startMonitoring(o.monitoring, {
+      metrics,
+      gauges,
+      log: o.log,
+      now: o.now,
+      isStarted,
+      onRound: shed,
+    });
+    monitoring.useCertificate(o.tls);
+    if (o.refresh?.hasGood() !== false) monitoring.policiesLoaded();
+  }
+  const useCertificate = (tls: ServedIdentity): void => {
+    const { key, cert } = tls;
     replaceCertificate(server, { key, cert });
     o.readers?.useCertificate({ key, cert });
+    monitoring?.useCertificate(tls);
     o.log({ level: 'info', event: 'certificate' });
   };
   const renewal = setInterval(() => void renew(), limits.renewIntervalMs).unref();
@@ -144,6 +180,12 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
       return stopped;
     },
   };
+
+  /** Closes connections while this replica is out of the Service. An API server would otherwise go on using those that it has. */
+  function shed(isWithdrawn: boolean): void {
+    state.withdrawn = isWithdrawn;
+    if (isWithdrawn) server.closeIdleConnections();
+  }
 
   /** Renews the certificate. If that fails, the old one remains in use. It is valid for 30 more days, in which the cause can be fixed. */
   async function renew(): Promise<void> {
@@ -169,6 +211,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     if (o.refresh === undefined || state.draining) return;
     try {
       await o.refresh.run();
+      monitoring?.policiesLoaded();
       metrics.refresh('loaded');
       o.log({ level: 'info', event: 'policies', result: 'loaded' });
     } catch (error) {
@@ -179,6 +222,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
 
   async function drain(): Promise<void> {
     state.draining = true;
+    void monitoring?.readiness.stop();
     clearInterval(renewal);
     clearInterval(refreshing);
     o.log({ level: 'info', event: 'stopping' });
@@ -194,6 +238,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     await Promise.all([endpoint.settled(), checks.settled()]);
     // A running reload may still use the resources that `release` closes. The wait is limited in case a registry hangs.
     await Promise.race([state.refresh, sleep(limits.drainTimeoutMs, undefined, { ref: false })]);
+    await monitoring?.close();
     await o.release?.();
     o.log({ level: 'info', event: 'stopped' });
   }
@@ -210,15 +255,21 @@ function harmless(log: Log): Log {
   };
 }
 
-/** Counts the records that an admission appends. */
-function counted(admission: Admission, metrics: Metrics): Admission {
+/** Counts the records that an admission appends, and reports them to the health check. */
+function counted(
+  admission: Admission,
+  metrics: Metrics,
+  health: () => Monitoring['health'] | undefined,
+): Admission {
   const record: Admission['record'] = async (statement, kept) => {
     try {
       const recorded = await admission.record(statement, kept);
       metrics.append('appended');
+      health()?.succeeded();
       return recorded;
     } catch (error) {
       metrics.append('failed');
+      health()?.failed(error);
       throw error;
     }
   };

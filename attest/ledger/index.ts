@@ -5,6 +5,7 @@
 // - ledger.ts appends to a ledger and returns complete bundles.
 // - tables.ts opens a ledger with its key, and names a new one.
 // - queue.ts lets concurrent appends share one commit.
+// - backlog.ts counts the records that wait for a step in the background.
 // - entry.ts turns a signed statement into a row; grow.ts adds a batch of rows to the tree.
 // - recall.ts reads a bundle back, and checks a ledger when it is opened.
 // - recorder.ts signs and appends for servers, through the journal.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AttestError } from '../error.ts';
 import { openSigner, type Signer, type SigningKey } from '../sign/index.ts';
+import type { Lag } from './backlog.ts';
 import { checkEntry, signEntry } from './entry.ts';
 import { openJournal } from './journal/index.ts';
 import { openQueue } from './queue.ts';
@@ -17,6 +18,8 @@ export interface Recorder {
   record(statement: string | Uint8Array): Promise<{ readonly logIndex: number }>;
   /** Resolves once all records so far are in the tables, where readers find them. This happens by itself within about a second. */
   settle(): Promise<void>;
+  /** The records of this recorder that are on disk, but that no checkpoint covers yet. */
+  lag(): Lag;
   /** Waits for all requested records, then closes the ledger. */
   close(): Promise<void>;
 }
@@ -72,6 +75,7 @@ export function openRecorder({ directory, key, onBacklog }: RecorderOptions): Re
   return {
     record,
     settle: () => journal.settle(),
+    lag: () => journal.lag(),
     close: () => {
       closing ??= close();
       return closing;

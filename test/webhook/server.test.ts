@@ -189,6 +189,10 @@ describe('health, readiness and metrics', () => {
       'countersign_heartbeats_total 0',
       'countersign_errors_total{code="REQUEST_SYNTAX"} 1',
       'countersign_admission_duration_seconds_count{verdict="allow"} 3',
+      'countersign_admission_phase_seconds_count{phase="read"} 3',
+      'countersign_admission_phase_seconds_count{phase="prepare"} 3',
+      'countersign_admission_phase_seconds_count{phase="judge"} 3',
+      'countersign_admission_phase_seconds_count{phase="record"} 1',
       'countersign_admissions_in_flight 0',
       'countersign_ready 1',
     ]);

@@ -7,6 +7,7 @@ import { failureEvent, type Log, type LogEvent } from '../log.ts';
 import { kindClass, type Metrics } from '../metrics.ts';
 import { isRequestError } from '../reply.ts';
 import { onceATurn } from '../turn.ts';
+import { type Answered, phasesOf } from './answered.ts';
 import { exchange, type Received } from './exchange.ts';
 import { type Admission, answerBody, failed, type Outcome, tooLate } from './handler.ts';
 import type { Judged } from './judging.ts';
@@ -21,6 +22,8 @@ export interface EndpointFrame {
   /** The reasons why no admission can be judged now; empty if the server is ready. */
   readonly notReady: () => readonly string[];
   readonly isDraining: () => boolean;
+  /** Called just before each answer is sent. Its errors are logged and change no answer. */
+  readonly onAnswered?: (answered: Answered) => void;
 }
 
 /** Handles `POST /v1/admit`: readiness, overload, deadlines, metrics and the log. */
@@ -41,11 +44,26 @@ export function openEndpoint(frame: EndpointFrame): Endpoint {
   const notReady = onceATurn(frame.notReady);
   let inFlight = 0;
 
-  async function answer({ body, url, arrivedMs }: Received, ahead?: Judged): Promise<string> {
-    const leftMs = deadlineMs(url, limits) - (performance.now() - arrivedMs);
-    const outcome = await outcomeOf(body, leftMs, ahead);
-    report(outcome, performance.now() - arrivedMs);
+  async function answer(received: Received, ahead?: Judged): Promise<string> {
+    const { body, url, arrivedMs, parent } = received;
+    const handledMs = performance.now();
+    const outcome = await outcomeOf(body, deadlineMs(url, limits) - (handledMs - arrivedMs), ahead);
+    const answeredMs = performance.now();
+    report(outcome, answeredMs - arrivedMs);
+    observe({ outcome, parent, arrivedMs, answeredMs, phases: phasesOf(received, handledMs, outcome) });
     return outcome.answer;
+  }
+
+  function observe(answered: Answered): void {
+    try {
+      for (const { name, startMs, endMs } of answered.phases) metrics.phase(name, endMs - startMs);
+      const { allowed, decision, review } = answered.outcome;
+      if (decision?.rules !== undefined)
+        metrics.rules(effectOf(decision.rules, allowed), review.namespace ?? '');
+      frame.onAnswered?.(answered);
+    } catch (error) {
+      log(failureEvent(error, { about: 'monitoring' }));
+    }
   }
 
   /** Counts a body as held and its admission as in flight, until it is released. */
@@ -143,6 +161,14 @@ export function openEndpoint(frame: EndpointFrame): Endpoint {
     },
   };
 }
+
+type Rules = Parameters<Metrics['rules']>[0];
+
+/** A decision that is not enforced has rules that deny, although the request is allowed. */
+const effectOf = (rules: Rules, allowed: boolean): Rules =>
+  allowed && rules.denied.length > 0
+    ? { ...rules, denied: [], wouldDeny: [...new Set([...rules.wouldDeny, ...rules.denied])] }
+    : rules;
 
 function attempt(work: () => void, otherwise: (error: unknown) => void): void {
   try {

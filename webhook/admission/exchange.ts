@@ -12,7 +12,14 @@ export interface Received {
   readonly url: string;
   /** When its headers arrived, by `performance.now()`. */
   readonly arrivedMs: number;
+  /** When its body was complete, by the same clock. */
+  readonly readMs?: number | undefined;
+  /** The trace of the caller, if it has one. */
+  readonly parent?: TraceHeaders | undefined;
 }
+
+/** The headers of W3C Trace Context, as the caller sent them. */
+export type TraceHeaders = Readonly<Record<'traceparent' | 'tracestate', string | string[] | undefined>>;
 
 /** The functions that decide admissions and report refused requests. */
 export interface Answering {
@@ -42,7 +49,15 @@ export async function exchange(
     checkHeaders(request, answering.limits);
     const body = await readBody(request, answering.limits, answering.held);
     if (body === undefined) return;
-    const answer = await answering.answer({ body, url: request.url ?? '', arrivedMs });
+    const { traceparent, tracestate } = request.headers;
+    const parent = traceparent === undefined ? undefined : { traceparent, tracestate };
+    const answer = await answering.answer({
+      body,
+      url: request.url ?? '',
+      arrivedMs,
+      readMs: performance.now(),
+      parent,
+    });
     sendJson(response, 200, answer, answering.isDraining());
   } catch (error) {
     answering.refused(error);

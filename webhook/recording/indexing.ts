@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { Worker } from 'node:worker_threads';
+import { type Lag, openBacklog } from '../../attest/ledger/backlog.ts';
 import type { Growth } from '../../attest/ledger/growth.ts';
 import { messageOf } from '../../project/cause.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
@@ -15,6 +16,8 @@ export interface Indexing {
   now(): Promise<void>;
   /** The size of the ledger at the last update; undefined before the first one, and for a ledger in PostgreSQL. */
   growth(): Growth | undefined;
+  /** The reported records that the index lacks. */
+  lag(): Lag;
   /** Stops a running update. The next search indexes the remaining records. */
   stop(): Promise<void>;
 }
@@ -49,6 +52,7 @@ export function startIndexing(place: LedgerPlace, log: Log, pace = PACE): Indexi
   let growth: Growth | undefined;
   let running = Promise.resolve();
   let updatedMs = 0;
+  const backlog = openBacklog();
 
   async function turn(): Promise<void> {
     if (!isWanted || isStopped) return;
@@ -59,10 +63,12 @@ export function startIndexing(place: LedgerPlace, log: Log, pace = PACE): Indexi
       if (message !== undefined) log({ level: 'warn', event: 'ledger', message });
       growth = now;
     };
+    const caughtUp = backlog.begin();
     const failure = await catchUp(place, measured, (started) => {
       worker = started;
     });
     worker = undefined;
+    if (failure?.work !== 'index') caughtUp();
     if (failure === undefined || isStopped) return;
     isWanted = true;
     if (failure.isReported || failure.message === told) return;
@@ -86,12 +92,14 @@ export function startIndexing(place: LedgerPlace, log: Log, pace = PACE): Indexi
     touch: () => {
       isWanted = true;
       rush.add();
+      backlog.add();
     },
     now: () => {
       isWanted = true;
       return next();
     },
     growth: () => growth,
+    lag: backlog.lag,
     stop: async () => {
       clearInterval(timer);
       isStopped = true;

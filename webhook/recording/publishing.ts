@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { openPublisher, openReader } from '../../attest/index.ts';
+import { type Lag, openBacklog } from '../../attest/ledger/backlog.ts';
 import { messageOf } from '../../project/cause.ts';
 import { failureText, type Publishing, placeText } from '../../project/ledger/destinations.ts';
 import { type LedgerPlace, openStoredRows } from '../../project/ledger/place.ts';
@@ -7,14 +8,15 @@ import type { Log } from '../log.ts';
 
 /**
  * Publishes the newest checkpoint at intervals, and once more when it is stopped. If a destination fails, the log says so, and the next
- * turn tries again. The ledger continues meanwhile.
+ * turn tries again. The ledger continues meanwhile. `lag` counts the records of a checkpoint that a destination has not accepted yet.
  */
 export function startPublishing(
   place: LedgerPlace,
   { destinations, everyMs }: Publishing,
   log: Log,
-): { readonly stop: () => Promise<void> } {
+): { readonly lag: () => Lag; readonly stop: () => Promise<void> } {
   const publisher = openPublisher(destinations);
+  const backlog = openBacklog();
   let published = 0;
   let running = Promise.resolve();
 
@@ -24,9 +26,14 @@ export function startPublishing(
       const reader = await openReader(rows);
       const newest = await reader.newest();
       if (newest === undefined || newest.size === published) return;
+      backlog.add(Math.max(0, newest.size - published - backlog.lag().records));
+      const caughtUp = backlog.begin();
       const { results } = await publisher.publish(reader);
       const failed = results.filter(({ failure }) => failure !== undefined);
-      if (failed.length === 0) published = newest.size;
+      if (failed.length === 0) {
+        published = newest.size;
+        caughtUp();
+      }
       for (const one of failed) tell(`${placeText(one.destination)}: ${failureText(one.failure)}`);
     } finally {
       await rows.close();
@@ -42,6 +49,7 @@ export function startPublishing(
   timer.unref();
   next();
   return {
+    lag: backlog.lag,
     stop: async () => {
       clearInterval(timer);
       next();

@@ -8,11 +8,10 @@ import {
   type Ledger,
   openLedger,
   openRecorder,
-  openSpool,
   type Recorder,
-  type SpoolEvent,
   watchLedger,
 } from '../../attest/index.ts';
+import type { Lag } from '../../attest/ledger/backlog.ts';
 import { DROPPED } from '../../attest/ledger/files.ts';
 import {
   openPostgresLedger,
@@ -22,8 +21,11 @@ import {
 import type { OpenedKey } from '../../project/keys.ts';
 import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
 import { openState, writeTrust } from '../../project/ledger/state.ts';
-import { failureOf, type Log, type LogEvent } from '../log.ts';
-import { type Indexing, startIndexing } from './indexing.ts';
+import { failureOf, type Log } from '../log.ts';
+import { startIndexing } from './indexing.ts';
+import { openProbes, type Storage } from './probes.ts';
+import { lineOf, openSpooling } from './spooling.ts';
+import { guardStall } from './stall.ts';
 
 /** Signs and stores the records of a server. */
 export interface Recording {
@@ -35,6 +37,9 @@ export interface Recording {
   trouble(): readonly string[];
   /** The size of the ledger as it was measured last. */
   growth(): Growth | undefined;
+  /** The records that wait, by their stage. */
+  lags(): Readonly<Record<string, Lag>>;
+  readonly storage: Storage;
   close(): Promise<void>;
 }
 
@@ -49,39 +54,46 @@ export interface RecordingOptions extends OpenedKey {
  * ledger that is only temporarily unavailable is accepted. Rejects with {AttestError} LEDGER_* | KEY_*
  */
 export async function openRecording(place: LedgerPlace, options: RecordingOptions): Promise<Recording> {
-  const { signer } = options;
+  const { log } = options;
   const parts = place.url === undefined ? fileParts(place, options) : databaseParts(place, options);
-  const size = await sizeAtStart(place, parts, options.log);
-  const indexing = startIndexing(place, options.log);
-  if (place.spool === undefined) return plainRecording(parts.recorder(), place, indexing);
-  const recorder = parts.recorder();
-  const spool = openSpool({
-    recorder,
-    signer,
-    size,
-    directory: place.spool,
-    openLedger: parts.open,
-    openRows: () => openRows(place),
-    onEvent: (event) => {
-      options.log(lineOf(event));
-      // Many records entered the ledger at once, so the index is updated now.
-      if (event.what === 'drained') void indexing.now();
-    },
-  });
+  const size = await sizeAtStart(place, parts, log);
+  const indexing = startIndexing(place, log);
+  const recorder = guardStall(parts.recorder());
+  const probes = openProbes(place, recorder);
+  const spooling =
+    place.spool === undefined
+      ? undefined
+      : openSpooling(
+          {
+            recorder,
+            signer: options.signer,
+            size,
+            directory: place.spool,
+            openLedger: parts.open,
+            openRows: () => openRows(place),
+          },
+          // Many records have entered the ledger at once, so the index is updated now.
+          { log, onDrained: () => void indexing.now() },
+        );
+  const sink = spooling ?? recorder;
   return {
     record: async (statement) => {
-      const taken = await spool.record(statement);
+      const taken = await sink.record(statement);
       indexing.touch();
       return { recordId: 'logIndex' in taken ? String(taken.logIndex) : `spooled-${taken.spooled}` };
     },
     settle: () => recorder.settle(),
-    trouble: () => {
-      const damage = spool.damage();
-      return damage === undefined ? [] : [damage.message];
-    },
-    growth: indexing.growth,
+    trouble: spooling?.trouble ?? (place.url === undefined ? watchLedger(place.state) : () => []),
+    growth: () => probes.growth() ?? indexing.growth(),
+    lags: () => ({
+      journal: recorder.lag(),
+      index: indexing.lag(),
+      ...(spooling && { spool: spooling.lag() }),
+    }),
+    storage: { ...probes, ...(spooling && { spool: spooling }) },
     close: async () => {
-      await spool.close();
+      await probes.close();
+      await sink.close();
       await indexing.stop();
     },
   };
@@ -141,33 +153,4 @@ async function sizeAtStart({ spool }: LedgerPlace, { first }: Parts, log: Log): 
     log(lineOf({ what: 'waiting', reason: error.message }));
     return 0;
   }
-}
-
-function plainRecording(recorder: Recorder, { state, url }: LedgerPlace, indexing: Indexing): Recording {
-  return {
-    record: async (statement) => {
-      const { logIndex } = await recorder.record(statement);
-      indexing.touch();
-      return { recordId: String(logIndex) };
-    },
-    settle: () => recorder.settle(),
-    trouble: url === undefined ? watchLedger(state) : () => [],
-    growth: indexing.growth,
-    close: async () => {
-      await recorder.close();
-      await indexing.stop();
-    },
-  };
-}
-
-function lineOf(event: SpoolEvent): LogEvent {
-  if (event.what === 'drained')
-    return {
-      level: 'info',
-      event: 'ledger',
-      message: 'all records of the spool are in the ledger',
-      records: event.count,
-    };
-  const message = event.what === 'waiting' ? 'records go to the spool' : 'records still wait in the spool';
-  return { level: 'warn', event: 'ledger', message: `${message}: ${event.reason}` };
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { AttestError } from '../../error.ts';
+import { type Lag, openBacklog } from '../backlog.ts';
 import { isPassing } from '../failure.ts';
 import type { StoredEntry } from '../store.ts';
 import { openFeeder } from './feeder.ts';
@@ -14,6 +15,8 @@ export interface OpenJournal {
   append(entries: readonly StoredEntry[]): Promise<number>;
   /** Resolves once all entries so far are in the tables. Rejects as `append` does. */
   settle(): Promise<void>;
+  /** The entries that are not in the tables yet. */
+  lag(): Lag;
   /** Moves everything into the tables and removes the journal. If the tables fail, the journal stays for the next process. */
   close(): Promise<void>;
 }
@@ -29,13 +32,16 @@ const LONG_BYTES = 32 * 1024 * 1024;
 export function openJournal(directory: string, onBacklog?: (error: unknown) => void): OpenJournal {
   const feeder = openFeeder(directory);
   const writer = openWriter(directory, feeder.start);
+  const backlog = openBacklog();
   let timer: NodeJS.Timeout | undefined;
   let isBehind = false;
 
   async function feed(): Promise<void> {
+    const caughtUp = backlog.begin();
     const isFed = await feeder.feed(writer.length());
     if (!isFed || writer.length() > LONG_BYTES) await writer.empty();
     isBehind = false;
+    caughtUp();
   }
 
   /** Feeds in a second. If the tables fail, the records are safe: the next second tries again. */
@@ -55,10 +61,12 @@ export function openJournal(directory: string, onBacklog?: (error: unknown) => v
   return {
     append: async (entries) => {
       const first = await writer.append(entries);
+      backlog.add(entries.length);
       feedSoon();
       return first;
     },
     settle: feed,
+    lag: backlog.lag,
     close: async () => {
       clearTimeout(timer);
       try {

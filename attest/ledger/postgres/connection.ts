@@ -43,9 +43,16 @@ const LIMITS: ClientConfig = {
 const BEGIN = `BEGIN; SET LOCAL statement_timeout = ${STATEMENT_MS}; SET LOCAL lock_timeout = ${LOCK_MS};
   SET LOCAL idle_in_transaction_session_timeout = ${IDLE_MS}`;
 
-/** Opens a pool of connections without sending anything yet. Rejects with {AttestError} LEDGER_UNAVAILABLE if the address is not valid */
-export async function openDatabase(url: string, connections: number): Promise<Database> {
-  const pool = await poolOf(url, connections);
+/**
+ * Opens a pool of connections without sending anything yet. Rejects with {AttestError} LEDGER_UNAVAILABLE if the address is not valid
+ * @param withinMs replaces the time limits for connecting and for each statement
+ */
+export async function openDatabase(url: string, connections: number, withinMs?: number): Promise<Database> {
+  const limits =
+    withinMs === undefined
+      ? LIMITS
+      : { ...LIMITS, connectionTimeoutMillis: withinMs, query_timeout: withinMs };
+  const pool = await poolOf(url, connections, limits);
   // An idle connection may break. The pool then makes a new one when it is needed.
   pool.on('error', () => undefined);
   return {
@@ -55,14 +62,14 @@ export async function openDatabase(url: string, connections: number): Promise<Da
   };
 }
 
-async function poolOf(url: string, connections: number): Promise<Pool> {
+async function poolOf(url: string, connections: number, limits: ClientConfig): Promise<Pool> {
   const [{ Client, Pool }, { parseIntoClientConfig }] = await Promise.all([
     import('pg'),
     import('pg-connection-string'),
   ]);
   const configOf = (): ClientConfig => {
     const address = parseIntoClientConfig(url);
-    return { ...LIMITS, ...address, ssl: provedTls(new Client({ connectionString: url }).ssl, address.ssl) };
+    return { ...limits, ...address, ssl: provedTls(new Client({ connectionString: url }).ssl, address.ssl) };
   };
   try {
     configOf();
@@ -79,7 +86,11 @@ async function poolOf(url: string, connections: number): Promise<Pool> {
       super(configOf());
     }
   }
-  return new Pool({ Client: OwnClient, max: connections, connectionTimeoutMillis: CONNECT_MS });
+  return new Pool({
+    Client: OwnClient,
+    max: connections,
+    connectionTimeoutMillis: limits.connectionTimeoutMillis,
+  });
 }
 
 /**
@@ -112,9 +123,12 @@ async function transact<T>(pool: Pool, work: (ask: Ask) => Promise<T>): Promise<
     await client.query('COMMIT');
     return value;
   } catch (error) {
-    await client.query('ROLLBACK').catch((cause: unknown) => {
-      broken = cause instanceof Error ? cause : new Error(String(cause));
-    });
+    // A connection that left one statement unanswered would hold up all later records with the rollback too.
+    if (isUnanswered(error)) broken = new Error('no answer');
+    else
+      await client.query('ROLLBACK').catch((cause: unknown) => {
+        broken = cause instanceof Error ? cause : new Error(String(cause));
+      });
     throw error;
   } finally {
     client.off('error', onError);
@@ -122,6 +136,10 @@ async function transact<T>(pool: Pool, work: (ask: Ask) => Promise<T>): Promise<
     client.release(broken ?? false);
   }
 }
+
+/** The driver marks the end of its `query_timeout` only by this message. */
+const isUnanswered = (error: unknown): boolean =>
+  Reflect.get(Object(error), 'message') === 'Query read timeout';
 
 async function guarded<T>(work: () => Promise<T>): Promise<T> {
   try {

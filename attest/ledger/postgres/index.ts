@@ -5,6 +5,7 @@
 // - recorder.ts signs and adds the records of a server; growing_worker.ts lets the tree follow.
 // - packed.ts compresses records; rows.ts, nodes.ts and columns.ts read; schema.ts has the migrations.
 // - connection.ts is the only file that uses the driver.
+// - probe.ts tests whether the database can be written, and measures the ledger.
 // - uses.ts records which tokens were used, for all servers of the ledger.
 export {
   drainPostgres,
@@ -13,5 +14,6 @@ export {
   type PostgresLedger,
   type PostgresOptions,
 } from './ledger.ts';
+export { openDatabaseProbe } from './probe.ts';
 export { openPostgresRecorder } from './recorder.ts';
 export { sharedUses } from './uses.ts';

@@ -2,6 +2,7 @@
 import { AttestError } from '../../error.ts';
 import type { Signer } from '../../sign/index.ts';
 import { ATTEST_ERRORS, openThread } from '../../thread.ts';
+import { openBacklog } from '../backlog.ts';
 import { signEntry } from '../entry.ts';
 import { isPassing } from '../failure.ts';
 import type { Recorder } from '../recorder.ts';
@@ -33,7 +34,8 @@ export function openPostgresRecorder({ url, directory, signer }: PostgresRecorde
   });
   let opening: Promise<PostgresLedger> | undefined;
   let failure: AttestError | undefined;
-  let behind = 0;
+  const backlog = openBacklog();
+  const behind = (): number => backlog.lag().records;
   let timer: NodeJS.Timeout | undefined;
 
   const opened = (): Promise<PostgresLedger> => {
@@ -47,10 +49,10 @@ export function openPostgresRecorder({ url, directory, signer }: PostgresRecorde
   };
 
   async function grow(): Promise<void> {
-    const before = behind;
+    const caughtUp = backlog.begin();
     try {
       await thread.ask('grow');
-      behind -= before;
+      caughtUp();
       failure = undefined;
     } catch (error) {
       if (error instanceof AttestError) failure = error;
@@ -67,18 +69,19 @@ export function openPostgresRecorder({ url, directory, signer }: PostgresRecorde
 
   return {
     record: async (statement) => {
-      if (failure !== undefined && (!isPassing(failure) || behind > MOST_BEHIND)) throw failure;
+      if (failure !== undefined && (!isPassing(failure) || behind() > MOST_BEHIND)) throw failure;
       const entry = await signEntry(Buffer.from(statement), signer);
       const { index } = await (await opened()).enter(entry);
-      behind++;
+      backlog.add();
       growSoon();
       return { logIndex: index };
     },
     settle: grow,
+    lag: backlog.lag,
     close: async () => {
       clearTimeout(timer);
       // If the database is down, the next server or reader lets the tree grow.
-      if (behind > 0) await grow().catch(() => undefined);
+      if (behind() > 0) await grow().catch(() => undefined);
       await thread.close();
       await (await opening?.catch(() => undefined))?.close();
     },

@@ -18,6 +18,10 @@ export interface SpoolingRecorder {
   record(statement: string): Promise<{ readonly logIndex: number } | { readonly spooled: number }>;
   /** The number of records that wait for the ledger. */
   waiting(): number;
+  /** How long records have been waiting without a break, in milliseconds. Records of an earlier run count from this start. */
+  waitedMs(): number;
+  /** Whether the spool has nearly reached its maximum size. @throws {AttestError} LEDGER_* */
+  isFull(): boolean;
   /**
    * The error of a ledger that failed permanently while waiting records were moved into it. Until they have been moved, no further records
    * are accepted. Absent if there is no such error.
@@ -71,6 +75,7 @@ export function openSpool(options: SpoolOptions): SpoolingRecorder {
   const store = openSpoolStore(options.directory, options.maxBytes ?? MAX_BYTES, options.lockMs);
   const tell = options.onEvent ?? ((): void => undefined);
   let waiting = store.count();
+  let sinceMs = performance.now();
   let { size } = options;
   let draining: Promise<number> | undefined;
   let damage: AttestError | undefined;
@@ -80,7 +85,7 @@ export function openSpool(options: SpoolOptions): SpoolingRecorder {
   async function spool(statement: string, since: number): Promise<{ readonly spooled: number }> {
     const entry = await signEntry(Buffer.from(statement), options.signer);
     const spooled = store.add({ ...entry, since });
-    waiting++;
+    if (waiting++ === 0) sinceMs = performance.now();
     return { spooled };
   }
 
@@ -127,6 +132,8 @@ export function openSpool(options: SpoolOptions): SpoolingRecorder {
   return {
     record,
     waiting: () => waiting,
+    waitedMs: () => (waiting === 0 ? 0 : performance.now() - sinceMs),
+    isFull: store.isFull,
     damage: () => damage,
     drain,
     close: async () => {

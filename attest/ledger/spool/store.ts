@@ -34,6 +34,8 @@ export interface Spooled extends StoredEntry {
 /** The store of a spool. @throws {AttestError} LEDGER_UNAVAILABLE | LEDGER_FULL | LEDGER_CORRUPT from every method */
 export interface SpoolStore {
   readonly count: () => number;
+  /** Whether the file has nearly reached its maximum size. */
+  readonly isFull: () => boolean;
   /** Adds an entry and returns its number. The entry is on disk when this returns. */
   readonly add: (entry: Omit<Spooled, 'number'>) => number;
   /** The oldest entries, in order. */
@@ -46,6 +48,8 @@ export interface SpoolStore {
 }
 
 const LOCK_MS = 1_000;
+/** The pages that a few ordinary records take. */
+const ROOM_PAGES = 8;
 
 /** The name of the spool for messages. It includes the folder, because the spool is often on another disk than the ledger. */
 const spoolIn = (directory: string): string => `the spool in ${JSON.stringify(directory)}`;
@@ -110,7 +114,10 @@ function storeOver(database: DatabaseSync, what: string): SpoolStore {
       throw toAttestError(cause, 'write', what);
     }
   };
+  const pages = (name: string): number => asNumber(database.prepare(`PRAGMA ${name}`).get()?.[name]);
   return {
+    isFull: () =>
+      guarded(() => pages('max_page_count') - pages('page_count') + pages('freelist_count') < ROOM_PAGES),
     count: () => guarded(() => asNumber(count.get()?.['count'])),
     add: ({ payloadType, payload, signature, publicKey, since }) =>
       guarded(() => Number(add.run(payloadType, payload, signature, publicKey, since).lastInsertRowid)),

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+import { AttestError } from '../../error.ts';
+import { numberOf } from './columns.ts';
+import { type Database, openDatabase, type Statement } from './connection.ts';
+
+/** The size of a ledger in PostgreSQL. `bytes` includes the indexes of its tables. */
+export interface DatabaseSize {
+  readonly records: number;
+  readonly bytes: number;
+}
+
+/** Finds out whether a ledger in PostgreSQL can be written, without writing to it. */
+export interface DatabaseProbe {
+  /** Rejects with {AttestError} LEDGER_* if the database is unreachable or read-only, or if the tables are missing. */
+  measure(): Promise<DatabaseSize>;
+  close(): Promise<void>;
+}
+
+/** This statement takes no lock that a writer holds, so a busy ledger answers as fast as an idle one. */
+const MEASURE: Statement = {
+  text: `SELECT size, current_setting('transaction_read_only') AS read_only,
+    (SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = 'countersign'::regnamespace AND relkind = 'r')::bigint AS bytes
+    FROM countersign.log`,
+};
+
+/**
+ * Opens a probe. It has a connection of its own, so that it never delays a record.
+ * @param withinMs the time limit for connecting, and again for the answer
+ */
+export function openDatabaseProbe(url: string, withinMs: number): DatabaseProbe {
+  let database: Database | undefined;
+  return {
+    async measure() {
+      database ??= await openDatabase(url, 1, withinMs);
+      const [row] = await database.ask(MEASURE);
+      if (row?.['read_only'] === 'on')
+        throw new AttestError('LEDGER_UNAVAILABLE', 'the database of the ledger is read-only', {
+          hint: 'give the address of the primary server',
+        });
+      return { records: numberOf(row?.['size']), bytes: numberOf(row?.['bytes']) };
+    },
+    close: async () => database?.close(),
+  };
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Counts by rule, phases and lags, and that the manual names every metric.
+import { readFileSync } from 'node:fs';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { openBacklog } from '../../../attest/ledger/backlog.ts';
+import { phasesOf } from '../../../webhook/admission/answered.ts';
+import { openRuleCounts } from '../../../webhook/by_rule.ts';
+import { openMetrics } from '../../../webhook/metrics.ts';
+import { admit, finding, reviewOf, send, start, stopAll } from '../harness.ts';
+
+afterEach(stopAll);
+
+describe('counts by rule', () => {
+  it.each([
+    ['denials', { verdict: 'deny', findings: [finding(), finding()] }],
+    ['would_deny', { verdict: 'deny', enforced: false, findings: [finding()] }],
+    ['would_deny', { findings: [finding({ result: 'warn', wouldDeny: true })] }],
+    ['existing', { findings: [finding({ result: 'warn', inherited: true })] }],
+  ] as const)('have an admission once, under %s', async (name, decision) => {
+    const { server } = await start({ decision });
+    await admit(server, reviewOf());
+    const { text } = await send(server, { method: 'GET', path: '/metrics' });
+    expect(text.split('\n').filter((line) => line.includes('{rule='))).toEqual([
+      `countersign_${name}_total{rule="pod.privileged",namespace="shop"} 1`,
+    ]);
+  });
+
+  it('lose nothing and stay bounded, whatever namespaces and rules callers cause', () => {
+    const counts = openRuleCounts();
+    for (let number = 0; number < 3000; number++) counts.add([`rule-${number}`], `team-${number}`);
+    const series = counts.read();
+    expect([series.length, series.reduce((sum, { value }) => sum + value, 0)]).toEqual([2001, 3000]);
+    expect(series.slice(-2)).toEqual([
+      { labels: { rule: 'rule-1999', namespace: '_other' }, value: 1 },
+      { labels: { rule: '_other', namespace: '_other' }, value: 1000 },
+    ]);
+  });
+
+  it('name only possible namespaces', () => {
+    const counts = openRuleCounts();
+    for (const namespace of ['Not "one"', '_other', 'x'.repeat(64)]) counts.add(['r'], namespace);
+    expect(counts.read()).toEqual([{ labels: { rule: 'r', namespace: '_other' }, value: 3 }]);
+  });
+
+  it('lose a series that has not grown for a day', () => {
+    let nowMs = 0;
+    const counts = openRuleCounts(() => nowMs);
+    for (const namespace of ['preview-1', 'shop']) counts.add(['r'], namespace);
+    counts.read();
+    nowMs = 25 * 3_600_000;
+    counts.add(['r'], 'shop');
+    expect(counts.read()).toEqual([{ labels: { rule: 'r', namespace: 'shop' }, value: 2 }]);
+  });
+});
+
+describe('the phases of an admission', () => {
+  const phases = (...parameters: Parameters<typeof phasesOf>): string =>
+    phasesOf(...parameters)
+      .map(({ name, startMs, endMs }) => `${name} ${startMs}-${endMs}`)
+      .join(', ');
+  const received = { arrivedMs: 0, readMs: 2 };
+
+  it('tell the wait for a thread from the judging', () => {
+    const outcome = {
+      phases: { prepare: 1, judge: 10, owner: 5, record: 3 },
+      judging: { startMs: 9, endMs: 12 },
+    };
+    expect(phases(received, 2, outcome)).toBe(
+      'read 0-2, prepare 2-3, queue 3-9, judge 9-13, owner 13-18, record 18-21',
+    );
+  });
+
+  it('have the wait after the judging, if a reader has judged', () => {
+    const outcome = { phases: { prepare: 1, judge: 0, record: 3 }, judging: { startMs: 3, endMs: 4 } };
+    expect(phases(received, 8, outcome)).toBe('read 0-2, judge 2-4, queue 4-8, prepare 8-9, record 9-12');
+  });
+
+  it('end with reading, if the request is refused at once', () => {
+    expect(phases(received, 2, {})).toBe('read 0-2');
+  });
+});
+
+describe('a backlog', () => {
+  it('keeps the records that arrive during a step, and all of them if the step fails', () => {
+    let nowMs = 10;
+    const backlog = openBacklog(() => nowMs);
+    backlog.add(2);
+    nowMs = 30;
+    const caughtUp = backlog.begin();
+    backlog.add();
+    nowMs = 35;
+    expect(backlog.lag()).toEqual({ records: 3, ms: 25 });
+    caughtUp();
+    expect(backlog.lag()).toEqual({ records: 1, ms: 5 });
+    backlog.begin()();
+    caughtUp();
+    expect(backlog.lag()).toEqual({ records: 0, ms: 0 });
+  });
+});
+
+describe('the manual', () => {
+  it('names exactly the metrics that a server has', async () => {
+    const names = (text: string, pattern: RegExp): string[] => [...new Set(text.match(pattern))].sort();
+    const page = readFileSync(`${import.meta.dirname}/../../../docs/monitoring.md`, 'utf8');
+    expect(names(page, /(?<=`)countersign_\w+/g)).toEqual(
+      names(await openMetrics().text(), /(?<=^# TYPE )\w+/gm),
+    );
+  });
+});

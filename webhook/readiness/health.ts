@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Whether this replica can store records. The answer comes from probes and from the records that real requests tried to store.
+import { failureOf } from '../log.ts';
+import type { Probe, Storage } from '../recording/probes.ts';
+
+/** The parts that a record needs. */
+export const PARTS = ['ledger', 'inputs', 'spool', 'key'] as const;
+export type Part = (typeof PARTS)[number];
+
+/** The state of a replica's storage. */
+export interface Health {
+  /** The reason of each part that fails. */
+  readonly troubles: ReadonlyMap<Part, string>;
+  /** True despite a trouble if the ledger stands in for the spool, or the spool for the ledger. */
+  readonly canRecord: boolean;
+}
+
+export interface HealthCheck {
+  /** Reports the error of a request that could not store its record. */
+  failed(error: unknown): void;
+  /** Reports that a request has stored its record. */
+  succeeded(): void;
+  check(): Promise<Health>;
+}
+
+/** A failure that no probe shows counts this long. Without traffic, nothing else could end it. */
+const REMEMBER_MS = 10_000;
+
+/**
+ * @param keepsInputs whether the current policies store inputs for replay
+ * @param clockMs a monotonic clock
+ */
+export function openHealthCheck(
+  storage: Storage,
+  keepsInputs: () => boolean,
+  clockMs = (): number => performance.now(),
+): HealthCheck {
+  const { spool } = storage;
+  const failures = new Map<Part, { readonly reason: string; readonly atMs: number }>();
+  const probedBad = new Set<Part>();
+  const probes: Readonly<Record<Part, Probe>> = {
+    ledger: async (isSuspect) => (await storage.ledger(isSuspect)) ?? spool?.cause(),
+    inputs: async (isSuspect) => (keepsInputs() ? storage.inputs(isSuspect) : undefined),
+    spool: async (isSuspect) => spool?.probe(isSuspect),
+    // Each signature of a KMS costs money, so only real records test the key.
+    key: async () => undefined,
+  };
+
+  async function troubleOf(part: Part): Promise<readonly (readonly [Part, string])[]> {
+    const found = await probes[part](failures.has(part) || probedBad.has(part));
+    if (found !== undefined) {
+      probedBad.add(part);
+      return [[part, found]];
+    }
+    // If the probe showed the trouble, it also shows its end.
+    const isOver = probedBad.delete(part) || clockMs() - (failures.get(part)?.atMs ?? 0) > REMEMBER_MS;
+    if (isOver) failures.delete(part);
+    const failure = failures.get(part);
+    return failure === undefined ? [] : [[part, failure.reason]];
+  }
+
+  return {
+    failed(error) {
+      const { code, message } = failureOf(error);
+      const part = partOf(code, spool !== undefined);
+      if (part !== undefined) failures.set(part, { reason: message, atMs: clockMs() });
+    },
+    succeeded() {
+      if (failures.size > 0) failures.clear();
+    },
+    async check() {
+      const troubles = new Map((await Promise.all(PARTS.map(troubleOf))).flat());
+      const hasPlace = !troubles.has('ledger') || (spool !== undefined && !troubles.has('spool'));
+      return { troubles, canRecord: hasPlace && !troubles.has('inputs') && !troubles.has('key') };
+    },
+  };
+}
+
+/** The part that an error code blames. With a spool, a record is refused only after the spool has failed too. */
+function partOf(code: string, hasSpool: boolean): Part | undefined {
+  if (code.startsWith('LEDGER_')) return hasSpool ? 'spool' : 'ledger';
+  if (code.startsWith('INPUTS_')) return 'inputs';
+  return /^(?:KEY|KMS)_/.test(code) ? 'key' : undefined;
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a replica knows about the others. It compares no clocks of different machines: a report is fresh if it was seen to change.
+
+/** What a replica says about itself. `starting` also covers a replica that is unready for any reason besides its storage. */
+export type ReplicaState = 'serving' | 'failing' | 'starting';
+
+/** One report of a replica. `beat` changes with each report. */
+export interface Report {
+  readonly state: string;
+  readonly beat: string;
+}
+
+/** The other replicas. */
+export interface Peers {
+  /**
+   * Takes the current reports of the others, by their ids.
+   * @param isFailing whether this replica had found that it cannot record, before it asked for these reports
+   */
+  see(reports: ReadonlyMap<string, Report>, isFailing: boolean): void;
+  /** Call this when this replica can record. A later trouble then requires new proofs. */
+  forgetProofs(): void;
+  /** Whether another replica has proved, after this one began to fail, that it still serves. */
+  isCovered(): boolean;
+  /** The number of other replicas whose fresh report has this state. */
+  count(state: ReplicaState): number;
+  /** The ids of replicas that ended without removing their report. */
+  gone(): readonly string[];
+}
+
+interface Peer extends Report {
+  readonly changedMs: number;
+  /** How many new reports in a row said `serving` since this replica began to fail. */
+  readonly proofs: number;
+}
+
+/** Longer than a pause between reports and a probe that runs into its time limits. */
+const FRESH_MS = 12_000;
+const GONE_MS = 120_000;
+/**
+ * A replica probes and then reports. The probe of its first new report may be older than a trouble that all replicas share. The probe of
+ * the second one began after the first report, and so after the trouble.
+ */
+const PROOFS = 2;
+
+/** @param clockMs a monotonic clock */
+export function openPeers(clockMs = (): number => performance.now()): Peers {
+  let peers = new Map<string, Peer>();
+  let wasFailing = false;
+  const fresh = (): readonly Peer[] =>
+    [...peers.values()].filter(({ changedMs }) => clockMs() - changedMs < FRESH_MS);
+  return {
+    see(reports, isFailing) {
+      const counts = isFailing && wasFailing;
+      wasFailing = isFailing;
+      const next = (before: Peer | undefined, report: Report): Peer => {
+        const isNew = before?.beat !== report.beat;
+        const isProof = counts && before !== undefined && report.state === 'serving';
+        return {
+          ...report,
+          changedMs: isNew ? clockMs() : before.changedMs,
+          proofs: isProof ? before.proofs + Number(isNew) : 0,
+        };
+      };
+      peers = new Map([...reports].map(([id, report]) => [id, next(peers.get(id), report)]));
+    },
+    forgetProofs() {
+      wasFailing = false;
+      peers = new Map([...peers].map(([id, peer]) => [id, { ...peer, proofs: 0 }]));
+    },
+    isCovered: () => fresh().some(({ proofs }) => proofs >= PROOFS),
+    count: (state) => fresh().filter((peer) => peer.state === state).length,
+    gone: () => [...peers].filter(([, { changedMs }]) => clockMs() - changedMs > GONE_MS).map(([id]) => id),
+  };
+}

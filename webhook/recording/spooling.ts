@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The spool of a server, with what the log, readiness and metrics need to know about it.
+import type { Lag } from '../../attest/ledger/backlog.ts';
+import {
+  openSpool,
+  type SpoolEvent,
+  type SpoolingRecorder,
+  type SpoolOptions,
+} from '../../attest/ledger/spool/index.ts';
+import { failureOf, type Log, type LogEvent } from '../log.ts';
+import { diskTrouble } from './disk.ts';
+import type { Storage } from './probes.ts';
+
+export interface Spooling extends Pick<SpoolingRecorder, 'record' | 'close'>, NonNullable<Storage['spool']> {
+  /** The damage of the ledger that makes the spool refuse records; empty if there is none. */
+  readonly trouble: () => readonly string[];
+  lag(): Lag;
+}
+
+/** @throws {AttestError} LEDGER_* if the spool itself cannot be used */
+export function openSpooling(
+  options: Omit<SpoolOptions, 'onEvent'>,
+  { log, onDrained }: { readonly log: Log; readonly onDrained: () => void },
+): Spooling {
+  let reason: string | undefined;
+  const spool = openSpool({
+    ...options,
+    onEvent: (event) => {
+      log(lineOf(event));
+      reason = event.what === 'drained' ? undefined : event.reason;
+      if (event.what === 'drained') onDrained();
+    },
+  });
+  return {
+    record: spool.record,
+    close: spool.close,
+    trouble: () => {
+      const damage = spool.damage();
+      return damage === undefined ? [] : [damage.message];
+    },
+    lag: () => ({ records: spool.waiting(), ms: spool.waitedMs() }),
+    cause: () => (spool.waiting() === 0 ? undefined : (reason ?? 'records wait in the spool')),
+    async probe(isSuspect) {
+      try {
+        if (spool.isFull()) return 'the spool has reached its maximum size';
+        return await diskTrouble(options.directory, 'the spool', isSuspect);
+      } catch (error) {
+        return failureOf(error).message;
+      }
+    },
+  };
+}
+
+/** The log line of what happened to a spool. */
+export function lineOf(event: SpoolEvent): LogEvent {
+  if (event.what === 'drained')
+    return {
+      level: 'info',
+      event: 'ledger',
+      message: 'all records of the spool are in the ledger',
+      records: event.count,
+    };
+  const message = event.what === 'waiting' ? 'records go to the spool' : 'records still wait in the spool';
+  return { level: 'warn', event: 'ledger', message: `${message}: ${event.reason}` };
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Notices a ledger that neither stores nor refuses a record, as behind a network that drops all packets.
+import { AttestError, type Recorder } from '../../attest/index.ts';
+
+/** A recorder that refuses records at once while it is stalled. Callers then get the reason in time, or the spool takes the record. */
+export interface GuardedRecorder extends Recorder {
+  /**
+   * Looks at the recorder, and returns the reason if it is stalled. The stall ends with the next record that is stored or refused.
+   * @param patienceMs how long records may wait without any of them ending, counted from the look that first saw them
+   */
+  look(patienceMs: number): string | undefined;
+}
+
+const STALLED = 'the ledger does not answer';
+
+/** @param clockMs a monotonic clock. It is read only by `look`, so that a record costs no more than counting it */
+export function guardStall(recorder: Recorder, clockMs = (): number => performance.now()): GuardedRecorder {
+  let waiting = 0;
+  let seenMs: number | undefined;
+  let isStalled = false;
+  return {
+    ...recorder,
+    async record(statement) {
+      if (isStalled)
+        throw new AttestError('LEDGER_UNAVAILABLE', STALLED, {
+          hint: 'check the disk of the ledger, or the network to its database',
+        });
+      waiting += 1;
+      try {
+        return await recorder.record(statement);
+      } finally {
+        waiting -= 1;
+        seenMs = undefined;
+        isStalled = false;
+      }
+    },
+    look(patienceMs) {
+      if (waiting === 0) return undefined;
+      seenMs ??= clockMs();
+      isStalled = clockMs() - seenMs >= patienceMs;
+      return isStalled ? STALLED : undefined;
+    },
+  };
+}
