@@ -6,7 +6,7 @@
 #   severity: high
 #   controls: [pss:baseline/capabilities, cis:5.2.9, soc2:CC6.6, iso27001:A.8.9, pci-dss:2.2.6, nist-800-53:AC-6]
 #   evidence_from: [workloads]
-#   remedy: "remove the capability from securityContext.capabilities.add"
+#   remedy: "remove the capability from securityContext.capabilities.add; for kubectl debug, use --profile=baseline"
 package countersign.rules.pod.added_capabilities
 
 import data.countersign.lib.pods
