@@ -38,6 +38,7 @@ export type Extra =
   | 'CSIDriver'
   | 'aggregated role'
   | 'cluster-admin'
+  | 'role of a hook'
   | 'test pod';
 
 const READ = 'get,list,watch';
@@ -76,11 +77,8 @@ export const CHARTS: readonly Chart[] = [
       }),
       { kind: 'Job', name: 'certificate' },
     ],
-    rights: [
-      'core secrets,services,configmaps list,watch',
-      'admissionregistration.k8s.io validatingwebhookconfigurations get,update',
-    ],
-    extras: ['IngressClass'],
+    rights: ['core secrets,services,configmaps list,watch'],
+    extras: ['IngressClass', 'role of a hook'],
   },
   {
     name: 'cert-manager',

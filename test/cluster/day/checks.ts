@@ -3,12 +3,13 @@ import type { Access } from '../api.ts';
 import { expectSame, type Tally } from '../checks/tally.ts';
 import { podsOf } from '../workloads.ts';
 import { debug, drainNodeOf, restartAndUndo, scaleUpAndDown, uninstall } from './chores.ts';
-import { apply, prepare, releasesOf, runCronJob, waitForReleases } from './install.ts';
+import { apply, prepare, provision, releasesOf, runCronJob, waitForReleases } from './install.ts';
 import { lineOf, WANTED } from './refusals.ts';
 
 /** What the checks of a day need. The releases `early-…` are installed in `warn`, and the releases `late-…` in `deny`. */
 export interface Day {
   readonly access: Access;
+  readonly provisioner: Access;
   readonly tally: Tally;
   /** The refusals since the last call. */
   readonly refusals: () => string[];
@@ -86,8 +87,22 @@ export async function dayInDeny(day: Day): Promise<void> {
   await step(day, 'deny: with one exemption for each refused object, all charts are installed', () =>
     roll(access, ['late'], 2),
   );
-  await step(day, 'deny: all charts are upgraded, also the early ones, which have no exemption', () =>
-    roll(access, ['early', 'late'], 3),
+  await step(
+    day,
+    'deny: all charts are upgraded; without exemptions, only the role that a hook creates anew is refused',
+    () => roll(access, ['early', 'late'], 3),
+    ['alice clusterroles early-ingress-nginx-hook: rbac.admission'],
+  );
+  await step(
+    day,
+    'deny: an exempt provisioner makes a volume of a folder on a node, and a person cannot',
+    async () =>
+      expectSame(
+        'bound',
+        [await provision(day.provisioner, 'provided'), await provision(access, 'by-hand')],
+        [true, false],
+      ),
+    ['alice persistentvolumes by-hand: pod.host-path'],
   );
   await chores(day, 'deny', ['early', 'late'], 3);
   await step(

@@ -47,10 +47,8 @@ export function prepare(access: Access, releases: readonly Release[]): Promise<v
 export async function apply(access: Access, releases: readonly Release[]): Promise<string[]> {
   const warnings: string[] = [];
   await forEach(releases, async (release) => {
-    for (const { collection, name, body } of manifestsOf(release)) {
-      // Helm creates the pod of a test again, because a pod cannot be changed.
-      if (collection.endsWith('/pods'))
-        await call(access, 'DELETE', `${collection}/${name}?gracePeriodSeconds=0`);
+    for (const { collection, name, body, isHook } of manifestsOf(release)) {
+      if (isHook) await call(access, 'DELETE', `${collection}/${name}?gracePeriodSeconds=0`);
       const patched = await call(access, 'PATCH', `${collection}/${name}`, body);
       const answer = patched.status === 404 ? await call(access, 'POST', collection, body) : patched;
       if (answer.status >= 300 && answer.status !== 403)
@@ -88,4 +86,28 @@ export async function runCronJob(access: Access, namespace: string, name: string
     { patienceMs: 120_000 },
   );
   await waitUntilReady(access, { kind: 'Job', namespace, name: String(field(job, 'metadata', 'name')) });
+}
+
+/** The user of a provisioner that makes volumes of folders on the nodes, as local-path does. */
+export const PROVISIONER = 'local-path';
+
+/** Creates a volume of a folder on a node for a new claim, and waits until both are bound. Returns false if the volume is refused. */
+export async function provision(access: Access, name: string): Promise<boolean> {
+  const [accessModes, size] = [['ReadWriteOnce'], { storage: '1Gi' }];
+  const spec = {
+    accessModes,
+    capacity: size,
+    hostPath: { path: `/var/local-path/${name}` },
+    claimRef: { namespace: 'default', name },
+  };
+  if ((await call(access, 'POST', '/api/v1/persistentvolumes', { metadata: { name }, spec })).status === 403)
+    return false;
+  const claims = '/api/v1/namespaces/default/persistentvolumeclaims';
+  await must(access, 'POST', claims, {
+    metadata: { name },
+    spec: { accessModes, resources: { requests: size } },
+  });
+  const isBound = async (): Promise<true | undefined> =>
+    field(await must(access, 'GET', `${claims}/${name}`), 'status', 'phase') === 'Bound' || undefined;
+  return waitFor(`the claim ${name} is bound`, isBound, { patienceMs: 120_000 });
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readAuditLog } from '../audit-log.ts';
+import { PROVISIONER } from './install.ts';
 
 /** A refusal, with the reason why a platform engineer wants to be asked. */
 export interface Wanted {
@@ -23,7 +24,7 @@ export const WANTED: readonly Wanted[] = [
     why: 'it may do everything',
   },
   { kind: 'ClusterRole', object: 'cert-manager', rules: ['rbac.admission'], why: TAKES_WEBHOOK_OUT },
-  { kind: 'ClusterRole', object: 'ingress-nginx', rules: ['rbac.admission'], why: TAKES_WEBHOOK_OUT },
+  { kind: 'ClusterRole', object: 'ingress-nginx-hook', rules: ['rbac.admission'], why: TAKES_WEBHOOK_OUT },
   {
     kind: 'ClusterRole',
     object: 'keda',
@@ -67,12 +68,16 @@ export const WANTED: readonly Wanted[] = [
 export const lineOf = (prefix: string, { kind, object, rules }: Wanted): string =>
   `alice ${kind.toLowerCase()}s ${prefix}-${object}: ${rules.join(' ')}`;
 
-/** The exemption with which a platform engineer accepts a wanted refusal: for one object, and for the rules that it breaks. */
-export function exemptionOf(prefix: string, { kind, object, rules, why }: Wanted): object {
-  const [first, second] = `${prefix}-${object}`.split('/');
+/** The exemptions of a platform engineer: one for each wanted refusal, limited to its object and its rules, and one for the provisioner. */
+export function exemptionsFor(prefix: string): object[] {
   const until = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
-  const place = second === undefined ? { names: [first] } : { namespaces: [first], names: [second] };
-  return { reason: `accepted although ${why}`, until, kinds: [kind], ...place, rules };
+  const accepted = WANTED.map(({ kind, object, rules, why }) => {
+    const [first, second] = `${prefix}-${object}`.split('/');
+    const place = second === undefined ? { names: [first] } : { namespaces: [first], names: [second] };
+    return { reason: `accepted although ${why}`, until, kinds: [kind], ...place, rules };
+  });
+  const volumes = { users: [PROVISIONER], kinds: ['PersistentVolume'], rules: ['pod.host-path'] };
+  return [...accepted, { reason: 'volumes are folders on the nodes', until, ...volumes }];
 }
 
 /**

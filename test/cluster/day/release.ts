@@ -14,6 +14,8 @@ export interface Manifest {
   readonly collection: string;
   readonly name: string;
   readonly body: object;
+  /** Helm deletes the object of a hook and creates it again, instead of updating it. */
+  readonly isHook?: true;
 }
 
 const RBAC = 'rbac.authorization.k8s.io';
@@ -214,8 +216,12 @@ const EXTRAS: Readonly<Record<Extra, (release: Release) => Manifest>> = {
       `${release.name}-admin`,
       binding(release, 'ClusterRole', 'cluster-admin'),
     ),
-  'test pod': (release) =>
-    inNamespace(release, '', 'pods', 'test', {
-      spec: { restartPolicy: 'Never', containers: [{ name: 'wget', image: 'busybox:latest' }] },
-    }),
+  'role of a hook': (release) => {
+    const rules = [ruleOf('admissionregistration.k8s.io validatingwebhookconfigurations get,update')];
+    return { ...inCluster(release, RBAC, 'clusterroles', `${release.name}-hook`, { rules }), isHook: true };
+  },
+  'test pod': (release) => {
+    const spec = { restartPolicy: 'Never', containers: [{ name: 'wget', image: 'busybox:latest' }] };
+    return { ...inNamespace(release, '', 'pods', 'test', { spec }), isHook: true };
+  },
 };

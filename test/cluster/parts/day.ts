@@ -5,8 +5,9 @@ import { grant, serviceAccount } from '../accounts.ts';
 import { type Access, call, kubectl } from '../api.ts';
 import { expectSame } from '../checks/tally.ts';
 import { dayInDeny, dayInWarn, installInDeny } from '../day/checks.ts';
+import { PROVISIONER } from '../day/install.ts';
 import { initProject } from '../day/project.ts';
-import { exemptionOf, WANTED, watchRefusals } from '../day/refusals.ts';
+import { exemptionsFor, watchRefusals } from '../day/refusals.ts';
 import type { PartSetting } from '../part.ts';
 import { waitFor } from '../process.ts';
 import { printManifest, type Serve, serveSettings, startServe } from '../serve.ts';
@@ -14,13 +15,21 @@ import { startWholeCluster } from '../whole.ts';
 
 export async function run({ programs, directory, tally }: PartSetting): Promise<void> {
   // No node is lost on this day, however slow the machine is.
-  const starting = startWholeCluster(programs, join(directory, 'cluster'), { nodeGraceSeconds: 120 });
+  const starting = startWholeCluster(programs, join(directory, 'cluster'), {
+    nodeGraceSeconds: 120,
+    people: ['alice', PROVISIONER],
+  });
   const [cluster, project, settings] = await Promise.all([
     starting,
     initProject(directory),
     serveSettings(directory),
   ]);
-  const day = { access: cluster.person('alice'), tally, refusals: watchRefusals(cluster.auditLog) };
+  const day = {
+    access: cluster.person('alice'),
+    provisioner: cluster.person(PROVISIONER),
+    tally,
+    refusals: watchRefusals(cluster.auditLog),
+  };
   const account = { namespace: 'kube-system', name: 'countersign' };
   const { kubeconfig } = await serviceAccount(cluster.access, account.namespace, account.name);
   await grant(cluster.access, 'cluster-admin', account);
@@ -49,11 +58,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
     await dayInWarn(day);
     await serveIn('deny', 'deny');
     await installInDeny(day);
-    await serveIn(
-      'exempt',
-      'deny',
-      WANTED.map((wanted) => exemptionOf('late', wanted)),
-    );
+    await serveIn('exempt', 'deny', exemptionsFor('late'));
     await dayInDeny(day);
   } finally {
     await Promise.all([serve?.running.stop('SIGKILL'), cluster.stop()]);
