@@ -69,6 +69,11 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       'see countersign rollout --help',
     );
   const format = oneOf(args, 'format', ['text', 'json', 'csv']) ?? 'text';
+  if (args.has('all') && format !== 'text')
+    throw new UsageError(
+      `--all has no effect on the format ${format}`,
+      'leave it out: this format lists everything',
+    );
   const failOn = oneOf(args, 'fail-on', ['refused', 'existing']);
   const report = await reportOf(args, io);
   if (format === 'text')

@@ -188,6 +188,7 @@ describe('rollout', () => {
     [['--days', '0'], 2],
     [['--format', 'html'], 2],
     [['--fail-on', 'warn'], 2],
+    [['--format', 'csv', '--all'], 2],
     [['deploy'], 2],
     [['--env', 'prod'], 2],
   ])('refuses %j', async (flags, exit) => {
