@@ -20,7 +20,8 @@
 // - `recording/` signs, appends and indexes records, and publishes checkpoints.
 // - `cluster/` reads, writes and watches the objects of a running cluster.
 // - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.
-// - `certificate.ts` stores a CA and a certificate in the state folder. `manifest.ts` prints the webhook configuration.
+// - `certificate.ts` stores a CA and a certificate in the state folder.
+// - `configuration/` models the webhook configuration. `manifest.ts` prints it, and `registration/` keeps it current in the cluster.
 export { type JudgingThreads, openThreads, type ThreadsOptions } from './admission/threads.ts';
 export { warmUp } from './admission/warm.ts';
 export { ensureCertificate, type ServingCertificate } from './certificate.ts';
@@ -42,7 +43,6 @@ export {
 export { WebhookError, type WebhookErrorCode } from './error.ts';
 export { DEFAULT_LIMITS, type Limits } from './limits.ts';
 export type { Log, LogEvent } from './log.ts';
-export { hostOfUrl, type Target, webhookManifest } from './manifest.ts';
 export { type OpenWebhook, openWebhook, type WebhookSettings } from './open.ts';
 export { type NamespaceSource, namespacesIn, placementOf } from './placing/index.ts';
 export { type JudgeSettings, judgeLoader } from './policies/judge.ts';
@@ -52,5 +52,6 @@ export { keepReading } from './policies/signed.ts';
 export { keepPolicies, recordKept } from './recording/kept.ts';
 export { startPublishing } from './recording/publishing.ts';
 export { openRecording } from './recording/recording.ts';
+export * from './registration/index.ts';
 export { type ServerOptions, startServer, type TlsIdentity, type WebhookServer } from './server.ts';
 export { startWarming } from './warming.ts';

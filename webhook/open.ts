@@ -11,7 +11,6 @@ import { uuidv7 } from '../project/uuid.ts';
 import { openDirectJudge } from './admission/direct.ts';
 import { openThreads } from './admission/threads.ts';
 import { type AuditSettings, openAudit } from './audit/index.ts';
-import { ensureCertificate } from './certificate.ts';
 import { openChecking } from './checking/index.ts';
 import { openChecks } from './checking/service.ts';
 import { openClaims } from './claims/claims.ts';
@@ -29,6 +28,7 @@ import { keepReading } from './policies/signed.ts';
 import { keepPolicies, recordKept } from './recording/kept.ts';
 import { startPublishing } from './recording/publishing.ts';
 import { openRecording } from './recording/recording.ts';
+import { openRegistration, type RegistrationSettings } from './registration/index.ts';
 import { type ServerOptions, startServer } from './server.ts';
 import { startWarming } from './warming.ts';
 
@@ -52,6 +52,8 @@ export interface WebhookSettings extends Pick<ServerOptions, 'host' | 'port' | '
   readonly connection?: Connection | undefined;
   /** The audits in the background. They require a connection. */
   readonly audit?: AuditSettings | undefined;
+  /** What the server keeps in its cluster. It requires a connection. */
+  readonly registration?: RegistrationSettings | undefined;
   readonly system: Host & Teller;
   readonly reports: LoadingReports;
   /** Runs the first load of the policies, so that the caller can show its progress. */
@@ -109,6 +111,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   gauges.publish('watch_age_seconds', () =>
     [...placing.ages(), ...(lineages?.ages() ?? [])].map(([name, ms]) => [name, ms / 1000]),
   );
+  const registration = openRegistration(settings);
   closing.push(
     () => Promise.all([threads.close(), proving.close(), checks.close(), placing.close(), lineages?.close()]),
     () => keeper.close(),
@@ -129,15 +132,14 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     readers?.use(parts);
     // This comes last. If it fails, the threads judge everything, with the trust settings that belong to their policies.
     direct.use(parts);
+    registration.use(parts);
   };
   const loading = { load: judgeLoader(settings.judge, system), use, useChecks: checks.use };
   const load = (): Promise<ServingPolicies> => openPolicies(settings.refreshMs, state, loading, reports);
   const policies = await (settings.loading ?? ((work) => work()))(load);
-  const recording = await openRecording(ledger, { ...(await settings.key()), now, log });
+  const recording = await registration.withKeys((key) => openRecording(ledger, { ...key, now, log }));
   closing.splice(1, 0, () => recording.close());
-  const certify = (): ReturnType<typeof ensureCertificate> =>
-    ensureCertificate({ directory: state, names: [host, ...settings.names], now: now() });
-  const certificate = await certify();
+  const certificate = await registration.certify();
   if (certificate.caReplaced) system.note('the CA is new: apply serve --print-manifest again');
   if (certificate.clockBehind) system.note('the certificate is not valid yet: check the clock');
   settings.starting?.();
@@ -155,7 +157,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     host,
     port: settings.port,
     tls: { key: certificate.key, cert: certificate.cert },
-    renew: certify,
+    renew: registration.certify,
     judge,
     claims: claims.about,
     place: placing.placeBody,
@@ -186,6 +188,8 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   });
   audit?.start();
   closing.unshift(async () => audit?.stop());
+  const isReady = (): boolean => warming.isWarm() && isOpen() && recording.trouble().length === 0;
+  closing.unshift(registration.start({ useCertificate: server.useCertificate, isReady, gauges }));
   if (settings.publishing !== undefined) {
     const published = startPublishing(ledger, settings.publishing, log);
     closing.push(() => published.stop());

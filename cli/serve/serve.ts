@@ -24,7 +24,7 @@ import { ledgerPlace } from '../ledger/place.ts';
 import { withProgress } from '../output/progress.ts';
 import { openKey } from '../sign/key.ts';
 import { AUDIT_FLAGS, auditOf } from './audit.ts';
-import { CONNECTION_FLAGS, connectionOf, DEFAULT_NAMESPACE } from './cluster.ts';
+import { CONNECTION_FLAGS, connectionOf } from './cluster.ts';
 import {
   DEFAULT_LISTEN,
   DEFAULT_THREADS,
@@ -35,6 +35,7 @@ import {
   threadsOf,
 } from './options.ts';
 import { PUBLISH_FLAGS, publishingOf } from './publishing.ts';
+import { NOT_PRINTED, namesOf, printManifest, REGISTRATION_FLAGS, registrationOf } from './registration.ts';
 
 export const serve: Verb = {
   name: 'serve',
@@ -104,12 +105,7 @@ export const serve: Verb = {
       multiple: true,
       help: 'further host name in the certificate, such as countersign.countersign.svc',
     },
-    'print-manifest': { help: 'print the ValidatingWebhookConfiguration for this server and exit' },
-    url: {
-      value: 'URL',
-      needs: ['print-manifest'],
-      help: 'with --print-manifest: where the API server reaches this server (default: the service countersign in its namespace); its host is also added to the certificate',
-    },
+    ...REGISTRATION_FLAGS,
     namespace: {
       value: 'NAME',
       help: 'namespace that this server runs in, which the webhook leaves out (default countersign; with --url none)',
@@ -138,49 +134,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const ledger = ledgerPlace(args, found);
   if (!args.has('print-manifest'))
     return startAndWait(args, { ledger, found, publishing: publishingOf(args, found) }, io);
-  const idle = Object.keys(serve.flags).filter((flag) => args.has(flag) && !PRINTED_BY.has(flag));
+  const idle = Object.keys(serve.flags).filter((flag) => args.has(flag) && NOT_PRINTED.has(flag));
   if (idle.length > 0)
     io.err(`note: --print-manifest ignores ${idle.map((flag) => `--${flag}`).join(', ')}\n`);
-  return printManifest(args, ledger.state, io);
+  const judge = (): JudgeSettings =>
+    judgeSettings(args, { installation: findInstallation(), hasProject: found !== undefined }, io);
+  return printManifest(args, { state: ledger.state, project: found?.project, judge }, io);
 }
-
-/**
- * The flags that change the printed configuration. Other flags are allowed, so that the command line of the server can be used as
- * it is.
- */
-const PRINTED_BY: ReadonlySet<string> = new Set([
-  'print-manifest',
-  'state',
-  'project',
-  'host',
-  'url',
-  'namespace',
-]);
-
-async function printManifest(args: Args, state: string, io: Io): Promise<ExitCode> {
-  const { ensureCertificate, hostOfUrl, webhookManifest } = await import('../../webhook/index.ts');
-  const url = args.text('url');
-  const names = [...namesOf(args), ...(url === undefined ? [] : [hostOfUrl(url)])];
-  const { caCert } = await ensureCertificate({ directory: state, names, now: io.now() });
-  const stated = args.text('namespace');
-  const namespace = stated ?? (url === undefined ? DEFAULT_NAMESPACE : undefined);
-  io.out(
-    webhookManifest({
-      caCert,
-      ...(namespace === undefined ? {} : { namespace }),
-      ...(url === undefined
-        ? { service: { name: 'countersign', namespace: namespace ?? DEFAULT_NAMESPACE } }
-        : { url }),
-    }),
-  );
-  return 0;
-}
-
-/** The names in the certificate, besides the address that the server listens on. */
-const namesOf = (args: Args): readonly string[] => [
-  `countersign.${args.text('namespace') ?? DEFAULT_NAMESPACE}.svc`,
-  ...args.list('host'),
-];
 
 /** The ledger, and where its checkpoints are published. */
 interface Place {
@@ -205,7 +165,8 @@ async function startAndWait(args: Args, { ledger, publishing, found }: Place, io
     ledger,
     key: async () =>
       args.has('key') ? openKey(keyRequest(args), io) : keyOf(stateKey(ledger.state, system)),
-    names: namesOf(args),
+    names: await namesOf(args),
+    registration: await registrationOf(args),
     threads: threadsOf(args),
     readers: readersOf(args, io),
     refreshMs: refreshOf(args),

@@ -27,7 +27,7 @@ import {
 } from './compile.ts';
 import type { Entry } from './rule.ts';
 
-const FORMAT = 'countersign policy cache 9\n';
+const FORMAT = 'countersign policy cache 10\n';
 
 /**
  * The folder for compiled policies, which makes repeated runs faster. Only a folder that belongs to `userId` and is
@@ -115,6 +115,7 @@ interface Meta {
   readonly entries: readonly Entry[];
   readonly paths: readonly string[];
   readonly reads: CompiledPolicy['reads'];
+  readonly kinds: CompiledPolicy['kinds'];
   readonly sources: string;
   /** Bytes of the module. If it needs a meter, the metered module follows it in the file. */
   readonly size: number;
@@ -141,13 +142,14 @@ function readCached(file: string, userId: number | undefined): CompiledPolicy | 
     const modules = 4 + body.readUInt32BE(0);
     const meta: unknown = parseJson(body.toString('utf8', 4, modules));
     if (!isMeta(meta)) return undefined;
-    const { entries, paths, reads, sources, size } = meta;
+    const { entries, paths, reads, kinds, sources, size } = meta;
     return {
       wasm: body.subarray(modules, modules + size),
       ...(body.length === modules + size ? {} : { metered: body.subarray(modules + size) }),
       entries,
       paths,
       ...(reads === undefined ? {} : { reads }),
+      ...(kinds === undefined ? {} : { kinds }),
       sources,
     };
   } catch {
@@ -173,8 +175,11 @@ function readOwn(file: string, userId: number | undefined): Buffer | undefined {
 const checksum = (file: string, body: Uint8Array): string =>
   hash('sha256', Buffer.concat([Buffer.from(basename(file)), body]), 'hex');
 
-function writeCached(file: string, { wasm, metered, entries, paths, reads, sources }: CompiledPolicy): void {
-  const facts: Meta = { entries, paths, reads, sources, size: wasm.length };
+function writeCached(
+  file: string,
+  { wasm, metered, entries, paths, reads, kinds, sources }: CompiledPolicy,
+): void {
+  const facts: Meta = { entries, paths, reads, kinds, sources, size: wasm.length };
   const meta = Buffer.from(JSON.stringify(facts));
   const size = Buffer.alloc(4);
   size.writeUInt32BE(meta.length);

@@ -7,6 +7,7 @@ import { entrypointOf, entrypointSource, stylesOf } from './entrypoint.ts';
 import type { Namespaces } from './namespaces/index.ts';
 import { withPhases } from './phase/index.ts';
 import { type DataRead, readingsOf } from './reads/index.ts';
+import { kindsNamedBy } from './reads/kinds.ts';
 import type { Entry } from './rule.ts';
 import { entriesOf } from './style.ts';
 
@@ -18,6 +19,8 @@ export interface CompiledPolicy {
   readonly paths: readonly string[];
   /** The data that rules read and that someone has to provide. Absent in policies that earlier versions compiled. */
   readonly reads?: readonly DataRead[];
+  /** The kinds that the rules name, as `Kind` or `Kind.group`. Absent in policies that were kept for replay. */
+  readonly kinds?: readonly string[];
   /** All entrypoints of the module, the generated ones first. Absent if no extras were requested. */
   readonly entrypoints?: readonly string[];
   /** SHA-256 (hex) over the names and texts of the sources. */
@@ -88,7 +91,15 @@ export async function compilePolicy(
     optimise: extras?.optimise ?? 0,
     ...(extras?.isPortable === undefined ? {} : { isPortable: extras.isPortable }),
   });
-  const policy = { wasm, entries, paths: pathsOf(modules), reads, sources: digestSources(request.sources) };
+  const kinds = kindsNamedBy(entries, modules, request.sources);
+  const policy = {
+    wasm,
+    entries,
+    paths: pathsOf(modules),
+    reads,
+    kinds,
+    sources: digestSources(request.sources),
+  };
   return extras === undefined ? policy : { ...policy, entrypoints };
 }
 

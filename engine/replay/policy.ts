@@ -24,7 +24,7 @@ export function policyBytes({ parts, data }: PackedPolicy): Uint8Array {
 }
 
 function withoutMeter(parts: Extract<PolicyParts, { kind: 'compiled' }>): PolicyParts {
-  const { metered: _metered, reads: _reads, wasm, ...compiled } = parts.compiled;
+  const { metered: _metered, reads: _reads, kinds: _kinds, wasm, ...compiled } = parts.compiled;
   return { ...parts, compiled: { ...compiled, wasm: Uint8Array.from(wasm) } };
 }
 

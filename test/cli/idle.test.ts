@@ -242,7 +242,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'verify image':
     'key trusted-root tuf-mirror type no-log offline format plain-http allow-private token-service',
   serve:
-    'listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest namespace publish ledger',
+    'listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger',
   waive: 'object reason ticket expires env key project out',
   waivers: 'env project approvals format',
   approve: 'role comment expires previous env key project state out exclude explain-files crds',
