@@ -20,6 +20,8 @@ import type { Connection } from './cluster/index.ts';
 import { openReaders } from './connections/readers.ts';
 import { openGauges } from './gauges.ts';
 import { openLineages } from './lineage/index.ts';
+import { publishLags } from './monitoring/lags.ts';
+import { followPolicies } from './monitoring/policies.ts';
 import { openPlacing } from './placing/index.ts';
 import { type JudgeSettings, judgeLoader } from './policies/judge.ts';
 import { keepFresh } from './policies/roots.ts';
@@ -106,6 +108,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const claims = openClaims(prepared, now);
   const keeper = openKeeper(state);
   const gauges = openGauges();
+  const inUse = followPolicies(gauges, now);
   const placing = openPlacing(connection, log);
   const lineages = connection && openLineages(connection.api, log);
   gauges.publish('watch_age_seconds', () =>
@@ -129,6 +132,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     claims.use(asked);
     checks.use(sets);
     audit?.use(parts, asked);
+    inUse.use(parts);
     readers?.use(parts);
     // This comes last. If it fails, the threads judge everything, with the trust settings that belong to their policies.
     direct.use(parts);
@@ -156,13 +160,20 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const server = await startServer({
     host,
     port: settings.port,
-    tls: { key: certificate.key, cert: certificate.cert },
     renew: registration.certify,
+    tls: { key: certificate.key, cert: certificate.cert, caCert: certificate.caCert },
     judge,
     claims: claims.about,
     place: placing.placeBody,
     ...(lineages === undefined ? {} : { lineage: lineages.of }),
     gauges,
+    monitoring: {
+      recording,
+      keepsInputs: inUse.keepsInputs,
+      connection,
+      env: system.env,
+      version: engine.version,
+    },
     notReady: () => [
       ...(policies.notReady().length > 0 ? policies.notReady() : threads.notReady()),
       ...recording.trouble(),
@@ -192,6 +203,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   closing.unshift(registration.start({ useCertificate: server.useCertificate, isReady, gauges }));
   if (settings.publishing !== undefined) {
     const published = startPublishing(ledger, settings.publishing, log);
+    publishLags(gauges, () => ({ publishing: published.lag() }));
     closing.push(() => published.stop());
   }
   return { url: server.url, ca: certificate.caCert };

@@ -184,6 +184,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   /** Closes connections while this replica is out of the Service. An API server would otherwise go on using those that it has. */
   function shed(isWithdrawn: boolean): void {
     state.withdrawn = isWithdrawn;
+    o.readers?.shed(isWithdrawn);
     if (isWithdrawn) server.closeIdleConnections();
   }
 

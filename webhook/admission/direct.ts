@@ -13,7 +13,7 @@ import {
   type PackedPolicy,
 } from '../../engine/review/packed.ts';
 import { openTurns } from '../turn.ts';
-import { type Judged, type JudgingFacts, judgedOf, judgeReview } from './judging.ts';
+import { type Judged, type JudgingFacts, judgedOf, judgeReview, timed } from './judging.ts';
 import { parseReview } from './review.ts';
 import { openSlowKinds, type SlowKinds } from './slow.ts';
 
@@ -56,13 +56,14 @@ export function openDirectJudge(engine: EngineIdentity): DirectJudge {
       if (body.length > MOST_BYTES || facts.claims !== undefined) return undefined;
       // The admissions of one turn pass each stage together, while the code of that stage is in the processor's caches.
       await endOfTurn();
+      const startMs = performance.now();
       const review = parseReview(body);
       await OTHERS;
       if (judge === undefined) return undefined;
       try {
         const judgement = judgeReview(review, judge, facts);
         await OTHERS;
-        return judgedOf(review, judgement, engine);
+        return timed(startMs, judgedOf(review, judgement, engine));
       } catch (error) {
         if (error instanceof LeftToThreads) return undefined;
         throw error;

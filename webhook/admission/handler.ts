@@ -51,6 +51,8 @@ export interface Outcome {
   readonly recordId?: string;
   readonly isHeartbeat?: true;
   readonly phases?: Phases;
+  /** The times of the first judgement. */
+  readonly judging?: Judged['judging'];
   readonly failure?: Failure;
   /** The thrown error, for the log. */
   readonly error?: unknown;
@@ -71,6 +73,7 @@ export async function answerBody(
 ): Promise<Outcome> {
   let judged: Judged | undefined;
   const phases: { -readonly [name in keyof Phases]: number } = {};
+  let judging: Judged['judging'];
   let sinceMs = performance.now();
   const ended = (name: keyof Phases): void => {
     const nowMs = performance.now();
@@ -85,6 +88,7 @@ export async function answerBody(
     const facts = { time: admission.now(), id: admission.newId(), ...known };
     judged = (known === undefined ? ahead : undefined) ?? (await admission.judge(body, facts, isWanted));
     ended('judge');
+    judging = judged.judging;
     if (judged.madeByController !== undefined && admission.lineage !== undefined) {
       const lineage = await admission.lineage(judged.review, judged.madeByController);
       if (lineage !== undefined) judged = await admission.judge(body, { ...facts, lineage }, isWanted);
@@ -92,13 +96,13 @@ export async function answerBody(
     }
     if (late()) throw tooLate();
     const { statement, kept } = judged;
-    if (statement === undefined) return { ...decided(judged), phases };
+    if (statement === undefined) return { ...decided(judged), phases, judging };
     const { recordId } = await admission.record(statement, kept);
     ended('record');
-    return { ...decided(judged, recordId), phases };
+    return { ...decided(judged, recordId), phases, judging };
   } catch (error) {
     if (isRequestError(error)) throw error;
-    return { ...failed(error, judged?.review ?? parseReview(body)), phases };
+    return { ...failed(error, judged?.review ?? parseReview(body)), phases, judging };
   }
 }
 

@@ -40,6 +40,8 @@ export interface Judged {
   };
   /** Set if a controller of Kubernetes creates an object that breaks a rule: its `apiVersion/kind`. Its owner may prove the fault old. */
   readonly madeByController?: string;
+  /** When a thread began and ended this judgement, by `performance.now()`. The time before it was spent waiting. */
+  readonly judging?: { readonly startMs: number; readonly endMs: number };
   readonly answer: Answer;
   /** The statement to sign and record before the answer is sent. Absent for a dry run, which must leave no record, and for a heartbeat. */
   readonly statement?: string;
@@ -72,6 +74,10 @@ export function judgeBody(body: Buffer, { judge, engine }: JudgingFrame, facts: 
   const review = parseReview(body);
   return judgedOf(review, judgeReview(review, judge, facts), engine);
 }
+
+/** Notes on a judgement that it began at `startMs` and ends now. */
+export const timed = (startMs: number, judged: Judged): Judged =>
+  Object.assign(judged, { judging: { startMs, endMs: performance.now() } });
 
 /** Evaluates the change of a review. @throws {EngineError} from the judge */
 export const judgeReview = (

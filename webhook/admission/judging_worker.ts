@@ -6,7 +6,7 @@ import type { EngineIdentity } from '../../engine/review/conclude.ts';
 import { type JudgeParts, openParts } from '../../engine/review/packed.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { WebhookError } from '../error.ts';
-import { type Judged, type JudgingFacts, judgeBody } from './judging.ts';
+import { type Judged, type JudgingFacts, judgeBody, timed } from './judging.ts';
 import { type PackedError, packError } from './packed_error.ts';
 
 /** The data that a thread is started with. */
@@ -79,7 +79,7 @@ function answer(asked: JudgeRequest): { readonly judged: Judged } | { readonly e
     const body = Buffer.from(asked.body.buffer, asked.body.byteOffset, asked.body.length);
     const { ticket: _ticket, body: _body, time, decision, ...proved } = asked;
     const facts = { time: new Date(time), id: decision, ...proved };
-    return { judged: judgeBody(body, { judge, engine }, facts) };
+    return { judged: timed(performance.now(), judgeBody(body, { judge, engine }, facts)) };
   } catch (error) {
     return { error: packError(error) };
   }

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import type { EngineIdentity } from '../../engine/review/conclude.ts';
 import type { JudgeParts } from '../../engine/review/packed.ts';
+import type { Received } from '../admission/exchange.ts';
 import type { Judged } from '../admission/judging.ts';
 import type { PackedError } from '../admission/packed_error.ts';
 import type { Limits } from '../limits.ts';
@@ -25,12 +26,9 @@ export interface Edition {
 }
 
 /** An admission that a reader has read, and has judged if that took little time. */
-export interface ReadAdmission {
+export interface ReadAdmission extends Omit<Received, 'body'> {
   readonly ticket: number;
   readonly body: Uint8Array;
-  readonly url: string;
-  /** When its headers arrived, by `performance.now()`, which is the same in all threads. */
-  readonly arrivedMs: number;
   readonly judged: Judged | undefined;
   /** The edition of the reader's policies before it judged. */
   readonly edition: number;
@@ -50,6 +48,7 @@ export type ToReader =
   | { readonly answers: readonly ReaderAnswer[] }
   | { readonly socket: Socket }
   | { readonly tls: TlsIdentity }
+  | { readonly isWithdrawn: boolean }
   | { readonly step: StopStep };
 
 export type FromReader =

@@ -46,13 +46,18 @@ export function startReader(
   let stepped = (): void => undefined;
 
   function answer(read: ReadAdmission): void {
-    const { ticket, url, arrivedMs } = read;
+    const { ticket, url, arrivedMs, readMs, parent } = read;
     const body = Buffer.from(read.body.buffer);
     // A judgement by earlier policies is dropped. It could rest on a waiver that has just been revoked.
-    endpoint.answerRead({ body, url, arrivedMs }, read.edition === edition() ? read.judged : undefined).then(
-      (text) => reply({ ticket, text }),
-      (error: unknown) => reply({ ticket, error: packError(error) }),
-    );
+    endpoint
+      .answerRead(
+        { body, url, arrivedMs, readMs, parent },
+        read.edition === edition() ? read.judged : undefined,
+      )
+      .then(
+        (text) => reply({ ticket, text }),
+        (error: unknown) => reply({ ticket, error: packError(error) }),
+      );
   }
 
   worker.on('error', (error) => log(failureEvent(error, { about: 'reader' })));

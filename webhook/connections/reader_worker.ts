@@ -26,14 +26,14 @@ const tell = (message: FromReader, ...moved: MessagePort[]): void => parentPort?
 const ask = inBatches<ReadAdmission>((admissions) => tell({ admissions }));
 const direct = openDirectJudge(engine);
 const waiting = new Map<number, (answer: ReaderAnswer) => void>();
-const state = { edition: 0, ticket: 0, isDraining: false };
+const state = { edition: 0, ticket: 0, isDraining: false, isWithdrawn: false };
 
 const answering: Answering = {
   answer,
   refused: (error) => tell({ refused: packError(error) }),
   held: { bytes: 0 },
   limits,
-  isDraining: () => state.isDraining,
+  isDraining: () => state.isDraining || state.isWithdrawn,
 };
 
 const server = httpsServer(tls, limits);
@@ -54,19 +54,20 @@ parentPort?.on('message', (message: ToReader) => {
   if ('answers' in message) for (const one of message.answers) waiting.get(one.ticket)?.(one);
   else if ('parts' in message) use(message);
   else if ('tls' in message) replaceCertificate(server, message.tls);
+  else if ('isWithdrawn' in message) shed(message.isWithdrawn);
   else if ('step' in message) void stop(message.step);
   else if (traffic.connections() < limits.maxConnections) server.emit('connection', message.socket);
   else message.socket.destroy();
 });
 
-async function answer({ body, url, arrivedMs }: Received): Promise<string> {
+async function answer({ body, url, arrivedMs, readMs, parent }: Received): Promise<string> {
   const [ticket, { edition }, time] = [state.ticket++, state, new Date()];
   // Without a judgement from here, the main thread judges the body and reports the error.
   const judged = await direct.judge(body, { time, id: uuidv7(time) }).catch(() => undefined);
   const answered = await new Promise<ReaderAnswer>((resolve) => {
     waiting.set(ticket, resolve);
     // The body is copied, because it may be a slice of a larger buffer, which would be sent too.
-    ask({ ticket, body: new Uint8Array(body), url, arrivedMs, judged, edition });
+    ask({ ticket, body: new Uint8Array(body), url, arrivedMs, readMs, parent, judged, edition });
   });
   waiting.delete(ticket);
   answering.held.bytes -= body.length;
@@ -89,6 +90,11 @@ function use({ parts, edition }: Edition): void {
     now: () => new Date(),
   });
   void warming.done.then(() => tell({ done: 'warm' }));
+}
+
+function shed(isWithdrawn: boolean): void {
+  state.isWithdrawn = isWithdrawn;
+  if (isWithdrawn) server.closeIdleConnections();
 }
 
 async function stop(step: StopStep): Promise<void> {

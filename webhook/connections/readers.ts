@@ -22,6 +22,8 @@ export interface Readers {
   /** Replaces the policies. From this call on, no judgement by the previous ones is accepted from a reader. */
   use(parts: JudgeParts): void;
   useCertificate(tls: TlsIdentity): void;
+  /** While the replica is out of the Service, readers close their idle connections, and each other one after its answer. */
+  shed(isWithdrawn: boolean): void;
   /** Whether the first readers are warm or have ended. */
   isWarm(): boolean;
   /** Takes a step of stopping in all readers. After `finish` the threads have ended. */
@@ -88,6 +90,9 @@ export function openReaders(count: number, engine: EngineIdentity): Readers {
     useCertificate(tls) {
       renewed = tls;
       for (const reader of running) reader.send({ tls });
+    },
+    shed(isWithdrawn) {
+      for (const reader of running) reader.send({ isWithdrawn });
     },
     isWarm: () => first.every((reader) => reader.isWarm() || !running.has(reader)),
     async stop(step) {
