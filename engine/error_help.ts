@@ -289,6 +289,11 @@ export const FINDING_HELP = {
       'A file, chart or overlay in the folder cannot be read or rendered. The rest was judged, but there is no answer for the whole.',
     cure: 'Mend it as the message says, or leave it out: `--exclude PATH`, or `exclude` in the Project.',
   },
+  'policy.inventory-missing': {
+    cause:
+      'A policy reads `data.inventory`, and was evaluated without one. A pipeline check has no cluster to read it from.',
+    cure: 'Supply `inventory` in the data of the policy, or leave these rules to the webhook: docs/inventory.md.',
+  },
   'policy.not-applicable': {
     cause: 'No rule judged the request, because Conftest rules see only objects that are created or changed.',
     cure: 'Nothing needs to be done. To judge a deletion, write a native rule: docs/policy-reference.md.',

@@ -19,6 +19,7 @@
 // - `policies/` loads and reloads policies, trusted roots and signed statements.
 // - `recording/` signs, appends and indexes records, and publishes checkpoints.
 // - `cluster/` reads, writes and watches the objects of a running cluster.
+// - `audit/` judges the running objects in the background, and `inventory/` watches the objects that rules read as `data.inventory`.
 // - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.
 // - `certificate.ts` stores a CA and a certificate in the state folder.
 // - `configuration/` models the webhook configuration. `manifest.ts` prints it, and `registration/` keeps it current in the cluster.
@@ -36,11 +37,13 @@ export {
   type ClusterApi,
   type Connection,
   type Listed,
+  type Listing,
   openCluster,
   openClusterApi,
-  openInventory,
+  openListing,
 } from './cluster/index.ts';
 export { WebhookError, type WebhookErrorCode } from './error.ts';
+export { listedInventory } from './inventory/index.ts';
 export { DEFAULT_LIMITS, type Limits } from './limits.ts';
 export type { Log, LogEvent } from './log.ts';
 export { type OpenWebhook, openWebhook, type WebhookSettings } from './open.ts';

@@ -19,6 +19,7 @@ import { openProving } from './claims/proving.ts';
 import type { Connection } from './cluster/index.ts';
 import { openReaders } from './connections/readers.ts';
 import { openGauges } from './gauges.ts';
+import { openServingInventory } from './inventory/index.ts';
 import { openLineages } from './lineage/index.ts';
 import { publishLags } from './monitoring/lags.ts';
 import { followPolicies } from './monitoring/policies.ts';
@@ -115,15 +116,34 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     [...placing.ages(), ...(lineages?.ages() ?? [])].map(([name, ms]) => [name, ms / 1000]),
   );
   const registration = openRegistration(settings);
+  const inventory = openServingInventory({ api: connection?.api, gauges, log, now });
   closing.push(
-    () => Promise.all([threads.close(), proving.close(), checks.close(), placing.close(), lineages?.close()]),
+    () =>
+      Promise.all([
+        inventory.stop(),
+        threads.close(),
+        proving.close(),
+        checks.close(),
+        placing.close(),
+        lineages?.close(),
+      ]),
     () => keeper.close(),
   );
   const audit =
     settings.audit &&
     connection &&
-    openAudit(settings.audit, { connection, toolchain: installation.toolchain, prepared, gauges, log, now });
-  const use: Loading['use'] = async (parts, asked, sets) => {
+    openAudit(settings.audit, {
+      connection,
+      toolchain: installation.toolchain,
+      prepared,
+      placing,
+      gauges,
+      log,
+      now,
+    });
+  const use: Loading['use'] = (parts, asked, sets) =>
+    inventory.use(parts, (whole) => useWhole(whole, asked, sets));
+  const useWhole: Loading['use'] = async (parts, asked, sets) => {
     const mapped = 'project' in parts ? parts.project : undefined;
     placing.refuseUnreachable(mapped);
     await keepPolicies(parts, { keeper, time: now().toISOString() });

@@ -54,6 +54,8 @@ export interface CheckSettings {
   readonly tokens: Pick<Change, 'oidc'>;
   /** An audit judges these objects of a cluster, and not what the command line names. */
   readonly running?: ReadSources;
+  /** The objects of that cluster that rules see as `data.inventory`. */
+  readonly inventory?: EnvironmentRules['inventory'];
 }
 
 /** A judgement with the rules that made it, and the files that were not judged. */
@@ -126,6 +128,7 @@ async function judgeWith(
   const rules = {
     ...{ ...prepared.rules, ...objects.rules },
     ...(limit === undefined ? {} : { failOn: limit }),
+    ...(settings.inventory && { inventory: settings.inventory }),
   };
   const now = await judge(check, objects, {
     rules: { ...rules, ...people?.rules },

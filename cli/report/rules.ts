@@ -46,6 +46,7 @@ export const OWN_RULES: readonly string[] = [
   'manifest.kind',
   'manifest.encrypted',
   'manifest.unread',
+  'policy.inventory-missing',
   'record.revoked',
 ] satisfies readonly FindingCode[];
 

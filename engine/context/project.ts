@@ -9,6 +9,7 @@ import { canonicalBytes } from '../record/canonical.ts';
 import type { RegoLimits } from '../rego/limits.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import { type Exemption, exemptionFaults } from './exemptions.ts';
+import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
 import { type Forge, type LoginRule, type Person, peopleFaults, type WaiverRule } from './people.ts';
 import { validate } from './project.validate.js';
@@ -149,9 +150,12 @@ function refuseMalformed(stated: Stated, source: Source, document: Document): vo
     const message = `${JSON.stringify(malformed)} is not a valid glob`;
     return [{ message, pointer }];
   });
-  const problems = [...globs, ...exemptionFaults(stated), ...selectorFaults(stated)].map(
-    ({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }),
-  );
+  const problems = [
+    ...globs,
+    ...exemptionFaults(stated),
+    ...selectorFaults(stated),
+    ...inventoryFaults(stated),
+  ].map(({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }));
   if (problems.length > 0)
     throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, { problems });
 }

@@ -17,7 +17,7 @@ import type { Namespaces } from './namespaces/index.ts';
 import type { Entry, Rule, Style } from './rule.ts';
 
 /** Compiled rules with their data, ready to evaluate. */
-export interface Policy extends Pick<ChangedData, 'setData' | 'removeData'> {
+export interface Policy extends Pick<ChangedData, 'setData' | 'removeData' | 'setLiveData'> {
   /** Identifies the module and its current data. A change of data gives a new reference. */
   readonly reference: PolicyReference;
   readonly styles: readonly Style[];
@@ -105,6 +105,7 @@ export function loadPolicy(given: CompiledPolicy, facts: PolicyFacts): Policy {
     },
     setData: data.setData,
     removeData: data.removeData,
+    setLiveData: data.setLiveData,
     styles: stylesOf(compiled.entries),
     rules: [...rules.values()],
     parts: { kind: 'compiled', compiled, facts: plain },

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { isInventoryRead } from './inventory.ts';
 import type { Policy } from './policy.ts';
 import { type DataRead, segmentsOf } from './reads/index.ts';
 
@@ -16,12 +18,17 @@ export function unprovidedData({ parts, reference: { name } }: Policy): readonly
   return missingReads(parts.compiled.reads ?? [], parts.facts.data);
 }
 
-/** Returns the reads whose document is missing in the data. Rules that need it never hold, or always hold. */
+/**
+ * Returns the reads whose document is missing in the data. Rules that need it never hold, or always hold. The inventory is left out:
+ * it comes from a cluster, and each decision says so if it is missing.
+ */
 export const missingReads = (
   reads: readonly DataRead[],
   data: Readonly<Record<string, unknown>>,
 ): readonly DataRead[] =>
-  reads.filter(({ reference: base }) => base.startsWith('input') || !isThere(data, segmentsOf(base)));
+  reads
+    .filter((read) => !isInventoryRead(read))
+    .filter(({ reference: base }) => base.startsWith('input') || !isThere(data, segmentsOf(base)));
 
 function isThere(document: unknown, path: readonly string[]): boolean {
   let value = document;

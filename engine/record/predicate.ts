@@ -41,7 +41,7 @@ export const isDecisionType = (type: unknown): boolean => DECISION_TYPES.some((o
 export type Trust = 'verified' | 'asserted';
 
 /** Why a replay of the stored inputs may differ. */
-export type Unrepeatable = 'secret-values' | 'hidden-path' | 'custom-kinds' | 'people';
+export type Unrepeatable = 'secret-values' | 'hidden-path' | 'custom-kinds' | 'people' | 'inventory';
 
 /** How a record is related to the record that it names as the previous one. */
 export type Relation = 'supersedes' | 'promoted-from' | 'rollback-to' | 'revokes';
@@ -150,6 +150,8 @@ export interface DecisionPredicate {
   readonly findings: readonly RecordedFinding[];
   /** In the record of an admission: the objects that prove that its inherited findings are older than the request. */
   readonly existing?: readonly RecordedProof[];
+  /** The age and size of the `data.inventory` that policies were evaluated with. */
+  readonly inventory?: { readonly ageSeconds: number; readonly objects: number };
   readonly omittedFindings?: readonly {
     readonly rule: string;
     readonly result: FindingResult;

@@ -196,6 +196,10 @@ function predicateOf(
     images: version.images,
     inputDigest: sha256(decision.inputDigest),
     inputs: keptPart(kept),
+    inventory: judgement.inventory && {
+      ageSeconds: judgement.inventory.ageSeconds,
+      objects: judgement.inventory.objects,
+    },
     omittedEvidence,
     omittedFindings,
     // Version 1 does not know this member, not even without a value.

@@ -2,6 +2,7 @@
 import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
 import type { Enforcement } from '../decide/enforcement.ts';
+import type { InventoryUsed } from '../inventory/inventory.ts';
 import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.ts';
 import type { ApprovalCount, ChangeOrigin } from '../people/approval.ts';
 import type { Claims } from '../policy/input.ts';
@@ -72,6 +73,8 @@ export interface Judgement {
   readonly enforce?: Enforcement;
   /** The objects of the cluster that prove that inherited findings are older than the request. Absent if there are none. */
   readonly existing?: readonly RecordedProof[];
+  /** The inventory that policies were evaluated with. Absent if none of them reads it. */
+  readonly inventory?: InventoryUsed;
   /** The verified attestations and tokens, which the record lists. */
   readonly proved?: Pick<Change, 'claims' | 'oidc'>;
   /** The clusters and namespaces that the verdict is limited to. */

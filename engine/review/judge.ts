@@ -7,6 +7,7 @@ import { exemptUntil } from '../decide/exempt.ts';
 import type { Finding } from '../decide/finding.ts';
 import { listsOnce, passedOf, rulesOf } from '../decide/standing.ts';
 import { EngineError } from '../error.ts';
+import { withInventory } from '../inventory/index.ts';
 import { type Document, distinctImages, locate, type Source } from '../manifest/index.ts';
 import { type Stand, standAt } from '../people/standing.ts';
 import type { InputFrame } from '../policy/input.ts';
@@ -81,8 +82,19 @@ function environmentOf({ namespace, placement }: Change, project: Project): stri
 export function review(
   rules: EnvironmentRules,
   change: Change,
-  { time, id, onProgress }: ReviewFacts,
+  facts: ReviewFacts,
   unmapped?: Omit<Finding, 'object'>,
+): Judgement {
+  return withInventory(rules, change, facts.time, (supplied) =>
+    reviewWith(supplied, change, facts, unmapped),
+  );
+}
+
+function reviewWith(
+  rules: EnvironmentRules,
+  change: Change,
+  { time, id, onProgress }: ReviewFacts,
+  unmapped: Omit<Finding, 'object'> | undefined,
 ): Judgement {
   const context = contextOf(rules, change, time);
   const frame = frameOf(change, context);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Exemption, exemptionsIn } from '../context/exemptions.ts';
 import type { Project } from '../context/project.ts';
+import type { InventorySettings } from '../context/sections.ts';
 import type { Phase } from '../decide/decision.ts';
 import {
   ALL_RULES,
@@ -13,6 +14,7 @@ import {
 } from '../decide/enforcement.ts';
 import { strictestLimit } from '../decide/fail_on.ts';
 import type { Finding, Severity } from '../decide/finding.ts';
+import type { Inventory } from '../inventory/inventory.ts';
 import { type Standing, strictestOf } from '../people/standing.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { ObjectSchema } from '../schema/index.ts';
@@ -60,6 +62,9 @@ export interface EnvironmentRules {
   readonly isMasked?: true;
   /** The signed statements that are in force in this environment. */
   readonly standing?: Standing;
+  /** The inventory that the Project asks for, and the inventory itself if a cluster supplies it. */
+  readonly inventorySettings?: InventorySettings;
+  readonly inventory?: Inventory;
 }
 
 /** Whether findings get `wouldDeny`. A check has no use for it, because its reader sees the warning. */

@@ -97,6 +97,7 @@ async function loadAll(request: PolicyRequest, tools: Tools): Promise<Prepared> 
     ...settingsOf(request, tools),
     ...(project === undefined ? {} : { projectDigest: project.digest }),
     ...(project === undefined || project.inputs === 'none' ? {} : { keepsInputs: true }),
+    ...(project?.inventory === undefined ? {} : { inventorySettings: project.inventory }),
     ...(request.strictErrors || project?.strictErrors === true ? { strictErrors: true } : {}),
   };
   const warnings = [...said.warnings, ...policies.flatMap(unprovidedData).map(unprovidedText)];

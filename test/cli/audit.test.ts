@@ -202,7 +202,7 @@ describe('an audit', () => {
       'a file stands where records are to be',
       ['--record', at('key.pem'), '--key', at('key.pem')],
       2,
-      'cannot be made: it already exists',
+      'cannot be created: it already exists',
     ],
   ])('has no answer if %s', async (what, argv, exit, message) => {
     if (what === 'nothing runs') answers[PODS] = list('Pod', []);

@@ -44,6 +44,7 @@ export function policyOf(name: string, rules: readonly TestRule[]): Policy {
     parts: NO_PARTS,
     setData: () => undefined,
     removeData: () => undefined,
+    setLiveData: () => undefined,
     evaluate: (style, input) => ({
       failures: [],
       results: rules.flatMap((rule, index): RawResult[] => {

@@ -6,17 +6,19 @@ import type { Change, Judge } from '../../engine/index.ts';
 import { type Document, imagesOf } from '../../engine/manifest/index.ts';
 import { objectOf } from '../../engine/record/set.ts';
 import { uuidv7 } from '../../project/uuid.ts';
+import { isKubernetesRole } from '../cluster/own_roles.ts';
 import { WebhookError } from '../error.ts';
 import { failureOf } from '../log.ts';
 import { type Draft, type Drafts, openDrafts } from './drafts.ts';
-import { isKubernetesRole } from './own_roles.ts';
 import { openOwners } from './owners.ts';
 import type { Page } from './page.ts';
 import { auditResult, type ReportResult, resultOf } from './results.ts';
 
 /** The facts that the main thread knows about the objects of one namespace. */
 export interface NamespaceFacts {
-  readonly change: Pick<Change, 'claims' | 'trustDigest'>;
+  readonly change: Pick<Change, 'placement' | 'claims' | 'trustDigest'>;
+  /** Why the environment of the namespace is unknown. */
+  readonly unplaced?: string;
   /** Why the attestations of an image are unknown, by the digest of the image. */
   readonly unproved?: ReadonlyMap<string, string>;
 }
@@ -72,7 +74,8 @@ export function pageJudge(
     for (const document of documents) {
       const namespace = document.id?.namespace;
       const known = facts.namespaces.get(namespace);
-      if (known === undefined || isKubernetesRole(document) || owners.isHistory(document)) continue;
+      if (known === undefined || isKubernetesRole(document.id, document.value) || owners.isHistory(document))
+        continue;
       objects += 1;
       for (const result of resultsOf(document, known, facts)) current.drafts.add(namespace, result);
     }
@@ -82,7 +85,8 @@ export function pageJudge(
 
 /** Judges one object as if it were created now. Throws if there is no answer. */
 function findingsOf(judge: Judge, document: Document, known: NamespaceFacts, time: Date): readonly Finding[] {
-  const { unproved } = known;
+  const { unplaced, unproved } = known;
+  if (unplaced !== undefined) throw new WebhookError('NAMESPACE_UNKNOWN', unplaced);
   const reason =
     unproved &&
     imagesOf(document)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // One scan: lists each resource page by page, has each page judged, and writes the reports as they are finished.
 import type { ClusterApi } from '../cluster/api.ts';
-import { judgedResources, openPages, type Resource } from '../cluster/inventory.ts';
+import { openPages } from '../cluster/pages.ts';
+import { judgedResources, type Resource } from '../cluster/resources.ts';
 import { type Failure, failureOf } from '../log.ts';
 import type { Auditing } from './auditing.ts';
 import { draftOf, reportName } from './drafts.ts';

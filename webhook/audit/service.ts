@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the scans of a server: on the replica that holds the Lease, one after the other.
 import { randomUUID } from 'node:crypto';
-import { environmentOfNamespace } from '../../engine/context/project.ts';
 import type { JudgeParts } from '../../engine/review/packed.ts';
-import type { Prepared } from '../claims/prepared.ts';
 import type { AskedOf } from '../claims/scope.ts';
-import type { Connection } from '../cluster/connection.ts';
-import { refuseUnknownResources } from '../cluster/inventory.ts';
 import { keepCompeting, openCandidate } from '../cluster/lease.ts';
+import { refuseUnknownResources } from '../cluster/resources.ts';
 import { WebhookError } from '../error.ts';
 import type { Gauges } from '../gauges.ts';
 import type { Log } from '../log.ts';
 import { type Auditing, openAuditing } from './auditing.ts';
-import { claimsAbout } from './claims.ts';
+import { type FactSources, factsFor, type Policies } from './facts.ts';
 import { type ScanParts, scan } from './scan.ts';
 import { openAuditStatus } from './status.ts';
 
@@ -25,14 +22,11 @@ export interface AuditSettings {
 }
 
 /** The parts of a server that its audits use. */
-export interface AuditParts {
-  readonly connection: Connection;
+export interface AuditParts extends FactSources {
   /** The folder of the built programs. */
   readonly toolchain: string;
-  readonly prepared: Pick<Prepared, 'ask'>;
   readonly gauges: Gauges;
   readonly log: Log;
-  readonly now: () => Date;
 }
 
 /** The audits of one replica. */
@@ -46,11 +40,6 @@ export interface AuditService {
 }
 
 const LEASE = 'countersign-audit';
-
-interface Policies {
-  readonly parts: JudgeParts;
-  readonly asked: AskedOf | undefined;
-}
 
 /** @throws {WebhookError} CLUSTER_RESOURCE if `without` names a resource that is never judged */
 export function openAudit({ everyMs, without }: AuditSettings, server: AuditParts): AuditService {
@@ -134,17 +123,5 @@ function fenced({ server, ask, get }: ScanParts['api'], isCurrent: () => boolean
     server,
     ask: (request) => (isCurrent() ? ask(request) : refuse()),
     get: (path) => (isCurrent() ? get(path) : refuse()),
-  };
-}
-
-function factsFor({ parts, asked }: Policies, auditing: Auditing, server: AuditParts): ScanParts['factsOf'] {
-  return async (namespace) => {
-    // The webhook is not asked about these two namespaces, so they are audited only if an environment has them.
-    const isApart = namespace === 'kube-system' || namespace === server.connection.namespace;
-    if (isApart && !('project' in parts && environmentOfNamespace(parts.project, namespace)))
-      return undefined;
-    const required = asked?.(namespace);
-    if (required === undefined) return { change: {} };
-    return claimsAbout(await auditing.images(namespace, required.registries), required, server);
   };
 }

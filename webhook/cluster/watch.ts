@@ -15,6 +15,8 @@ export interface WatchOptions<T> {
   readonly onlyMetadata?: boolean;
   /** Reduces an object to the part that is kept. Undefined leaves it out. Items of a listing lack `apiVersion` and `kind`. */
   readonly keep: (object: unknown, before: T | undefined) => T | undefined;
+  /** The time after which the API server ends each watch, and so confirms the objects. At most the default, 55. */
+  readonly seconds?: number;
   /** Called after a listing and after each change. */
   readonly onChange?: () => void;
   readonly log: Log;
@@ -131,7 +133,7 @@ async function watch<T>(following: Following<T>, onHealthy: () => void): Promise
   const { api, options, state, signal } = following;
   if (state.version === undefined) return;
   const version = encodeURIComponent(state.version);
-  const query = `watch=1&allowWatchBookmarks=true&timeoutSeconds=${WATCH_SECONDS}&resourceVersion=${version}`;
+  const query = `watch=1&allowWatchBookmarks=true&timeoutSeconds=${options.seconds ?? WATCH_SECONDS}&resourceVersion=${version}`;
   try {
     for await (const line of api.lines(requestOf(options, query, 'PartialObjectMetadata'), signal)) {
       apply(parseJson(line), following);

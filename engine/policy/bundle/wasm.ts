@@ -46,6 +46,7 @@ export function loadWasmPolicy(file: WasmFile, facts: WasmFacts): Policy | undef
     },
     setData: data.setData,
     removeData: data.removeData,
+    setLiveData: data.setLiveData,
     styles: ['conftest'],
     rules: [...rules.values()],
     parts: { kind: 'module', file, facts: plain },

@@ -23,6 +23,12 @@ export interface ChangedData {
    * @throws {EngineError} POLICY_DATA as `setData`
    */
   removeData(path: DataPath): void;
+  /**
+   * Puts a document at a path, or removes the value there, and leaves the digest as it is. This is for facts about a cluster, which are
+   * no part of the policy. The record of a review that used them must say so.
+   * @throws {EngineError} POLICY_DATA | POLICY_LIMIT
+   */
+  setLiveData(path: DataPath, json: Uint8Array | undefined): void;
 }
 
 /** The document that a program was loaded with, as bytes and as a value. */
@@ -56,6 +62,8 @@ export function loadedData(program: RegoProgram, { bytes, value }: LoadedDocumen
         program.removeData(path);
         changes.remove(path, isKnown(value, path));
       }),
+    setLiveData: (path, json) =>
+      json === undefined ? program.removeData(path) : program.setData(path, json),
   };
 }
 

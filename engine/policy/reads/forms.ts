@@ -20,6 +20,8 @@ export interface InputRead {
   readonly base: readonly string[];
   /** The member that a function or `object.get` reads from the whole input. */
   readonly ofWhole?: FormMember | undefined;
+  /** The kinds that references to `data.inventory` name. */
+  readonly inventoryKinds?: readonly string[];
 }
 
 /**

@@ -6,7 +6,7 @@ import { reference } from '../entrypoint.ts';
 import { type Entry, isNative } from '../rule.ts';
 import { inputReadsIn, memberOfDoubt, memberOfWhole, textOfRules } from './arguments.ts';
 import { haveOneStyle, type InputRead, mayHaveForms, withStyles } from './forms.ts';
-import { mentionedIn, segmentsOf } from './references.ts';
+import { inventoryKindsIn, mentionedIn, segmentsOf } from './references.ts';
 
 /**
  * A document that rules read and no rule defines, such as `data.a.b`, with the first place that mentions it. It can
@@ -17,6 +17,8 @@ export interface DataRead {
   readonly file: string;
   /** Absent for a compiled module. */
   readonly line?: number;
+  /** For `data.inventory`: the kinds that references to it name, as `v1/Service`, or as `Service` if the version is a variable. */
+  readonly kinds?: readonly string[];
 }
 
 /** Entries with their styles, and the data that they read. */
@@ -37,12 +39,17 @@ export async function readingsOf(
 ): Promise<Readings> {
   const own = sources.filter(({ text }) => !/^package\s+countersign\.lib\b/m.test(text));
   const hasForms = entries.some(({ rule }) => !isNative(rule.style)) && mayHaveForms(own);
-  if (entries.length === 0 || !(hasForms || own.some(readsData))) return { entries, reads: [] };
+  const mayRead =
+    own.some(readsData) || sources.some((one) => mentionedIn(one).some(([first]) => first === 'inventory'));
+  if (entries.length === 0 || !(hasForms || mayRead)) return { entries, reads: [] };
   const asked = (some: readonly Entry[]): Promise<InputRead> => readBy(sources, some, toolchain);
   const all = await asked(entries);
   const reads = all.base
     .filter((base) => base.startsWith('data') && !base.startsWith('data.countersign.'))
-    .map((base) => placed(base, own));
+    .map((base) => placed(base, own))
+    .map((read) =>
+      segmentsOf(read.reference)[0] === 'inventory' ? { ...read, kinds: all.inventoryKinds ?? [] } : read,
+    );
   if (!hasForms) return { entries, reads };
   const known = new Map<string, InputRead>();
   const learn = async (some: readonly Entry[], read: InputRead): Promise<void> => {
@@ -86,7 +93,12 @@ async function readBy(
     const ofWhole = memberOfWhole(text);
     // OPA leaves out `input.review.object` where the same rule reads the whole input too, as `object.get(input, …)` does.
     const isHidden = ofWhole === undefined && base.includes('input');
-    return { base: isHidden ? [...new Set([...base, ...inputReadsIn(text)])] : base, ofWhole };
+    const inventoryKinds = inventoryKindsIn(text);
+    return {
+      base: isHidden ? [...new Set([...base, ...inputReadsIn(text)])] : base,
+      ofWhole,
+      inventoryKinds,
+    };
   } catch (error) {
     if (!(error instanceof EngineError && error.code === 'POLICY_COMPILE')) throw error;
     await refuseIfBuilt(sources, entries, toolchain, error);

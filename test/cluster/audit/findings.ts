@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The contents of the reports.
-import { isKubernetesRole } from '../../../webhook/audit/index.ts';
+
 import { readPage } from '../../../webhook/audit/page.ts';
+import { isKubernetesRole } from '../../../webhook/cluster/own_roles.ts';
 import { field, list, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { waitFor } from '../process.ts';
@@ -20,7 +21,9 @@ export async function withoutApis({ admin, tally }: AuditScene, replica: Replica
       const resources = ['roles', 'clusterroles', 'rolebindings', 'clusterrolebindings'];
       const pages = await Promise.all(resources.map((resource) => must(admin, 'GET', `${RBAC}/${resource}`)));
       const documents = pages.flatMap((page) => readPage(Buffer.from(JSON.stringify(page))).documents);
-      const others = documents.filter((document) => !isKubernetesRole(document)).map(({ id }) => id?.name);
+      const others = documents
+        .filter(({ id, value }) => !isKubernetesRole(id, value))
+        .map(({ id }) => id?.name);
       expectSame('objects that the table lacks', others, ['audit', 'countersign-server-audit']);
       return `${documents.length - others.length} objects`;
     },

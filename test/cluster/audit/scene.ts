@@ -23,14 +23,28 @@ export const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 export const LEASE = '/apis/coordination.k8s.io/v1/namespaces/countersign/leases/countersign-audit';
 export const PATIENCE = { patienceMs: 120_000 } as const;
 
+const PACKS = '[{name: baseline, parameters: {images.registry: {registries: [registry.example]}}}]';
 const PROJECT = `apiVersion: countersign.dev/v1alpha1
 kind: Project
 unmapped: allow
 environments:
-  - {name: live, tier: production, namespaces: [shop], clusterScoped: true, packs: [{name: baseline, parameters: {images.registry: {registries: [registry.example]}}}]}
+  - name: live
+    tier: production
+    namespaces: [shop, agents]
+    clusterScoped: true
+    packs: ${PACKS}
+  - name: preview
+    tier: testing
+    namespaces: ["preview-*"]
+    namespaceSelector: {matchLabels: {stage: preview}}
+    namespacesFrom: {configMap: {namespace: countersign, name: previews}}
+    enforce: warn
+    packs: ${PACKS}
+exemptions:
+  - {reason: the agent watches processes, until: "2999-01-01", namespaces: [agents], rules: [pod.host-namespaces]}
 `;
 
-/** The rights that docs/audit.md lists, except the right to list the resource `without`. */
+/** The rights that docs/audit.md lists and those of every connected server, except the right to list the resource `without`. */
 export const rightsWithout = (without?: string): object => ({
   metadata: { name: 'audit' },
   rules: [
@@ -45,6 +59,12 @@ export const rightsWithout = (without?: string): object => ({
       verbs: ['get', 'list', 'create', 'update', 'delete'],
     },
     { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['get', 'create', 'update'] },
+    {
+      apiGroups: ['', 'apps', 'batch'],
+      resources: ['pods', 'replicasets', 'jobs', 'configmaps'],
+      verbs: ['get', 'watch'],
+    },
+    { apiGroups: [''], resources: ['namespaces'], verbs: ['get', 'list', 'watch'] },
   ],
 });
 
@@ -67,10 +87,21 @@ export const podSpec = (more: object = {}): object => ({
   ...more,
 });
 
-/** Creates the namespaces, a Deployment with a fault and three pods, and the service account. Returns that account. */
+/** Creates the namespaces, a Deployment and lone pods that share one fault, and the service account. Returns that account. */
 export async function setUp(admin: Access, directory: string): Promise<Access> {
   writeFileSync(join(directory, 'countersign.yaml'), PROJECT);
-  await Promise.all(['countersign', 'shop'].map((name) => createNamespace(admin, name)));
+  const others = ['agents', 'preview-1', 'labelled', 'listed'];
+  await Promise.all(['countersign', 'shop', ...others].map((name) => createNamespace(admin, name)));
+  await must(admin, 'PATCH', '/api/v1/namespaces/labelled', { metadata: { labels: { stage: 'preview' } } });
+  await must(admin, 'POST', '/api/v1/namespaces/countersign/configmaps', {
+    metadata: { name: 'previews' },
+    data: { namespaces: 'listed' },
+  });
+  for (const namespace of others)
+    await must(admin, 'POST', `/api/v1/namespaces/${namespace}/pods`, {
+      metadata: { name: 'app' },
+      spec: podSpec({ hostPID: true }),
+    });
   const labels = { app: 'web' };
   await must(admin, 'POST', '/apis/apps/v1/namespaces/shop/deployments', {
     metadata: { name: 'web' },

@@ -12,9 +12,9 @@ export async function audit({ plane, tally }: Scene): Promise<void> {
   const ask = (...more: string[]): Promise<KubectlAnswer> =>
     run(process.execPath, [LAUNCHER, 'audit', '--kubeconfig', kubeconfig, ...more]);
   await tally.check(
-    'an audit finds what no webhook judged: the roles that Kubernetes makes itself',
+    'with --all-roles, an audit finds what no webhook judged: the roles that Kubernetes makes itself',
     async () => {
-      const { code, stdout, stderr } = await ask('--format', 'json');
+      const { code, stdout, stderr } = await ask('--format', 'json', '--all-roles');
       expectSame(`exit code (${stderr})`, code, 1);
       const decisions: readonly { phase: string; findings: readonly { object: { name: string } }[] }[] =
         JSON.parse(stdout);
@@ -24,6 +24,12 @@ export async function audit({ plane, tally }: Scene): Promise<void> {
       return `${decisions.length} decisions`;
     },
   );
+  await tally.check('without that flag it leaves those roles out, and says so', async () => {
+    const { stdout, stderr } = await ask();
+    expectParts('notes', stderr, ["not audited in the cluster itself: Kubernetes' own roles and bindings"]);
+    expectSame('findings about them', stdout.match(/\/\/(?:cluster-admin|system:controller:\S+)$/gm), null);
+    return undefined;
+  });
   await tally.check('and has no answer for a context that there is none of', async () => {
     const { code, stderr } = await ask('--context', 'nowhere');
     expectSame('exit code', code, 5);

@@ -23,6 +23,7 @@ export function policyOf(
     parts: NO_PARTS,
     setData: () => undefined,
     removeData: () => undefined,
+    setLiveData: () => undefined,
     evaluate: (_, bytes) => {
       const input: JsonObject = JSON.parse(Buffer.from(bytes).toString());
       const results = rules.map((rule) => ({

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import { listAt, textAt } from '../../attest/members.ts';
-import type { Document } from '../../engine/manifest/index.ts';
 import { BINDINGS, BOUND_ROLES, CONTROLLERS, ROLES } from './default_roles.ts';
 
 const roles = new Set([...ROLES, ...CONTROLLERS.map((name) => `system:controller:${name}`)]);
@@ -15,15 +14,19 @@ const bindings = new Map<string, readonly string[]>([
  * Whether an object is one of the roles and bindings that Kubernetes creates itself. Labels and the prefix `system:` do not count, because
  * anybody can use them. A binding with another role or with an added subject is somebody's own grant, and is judged.
  */
-export function isKubernetesRole({ id, value }: Pick<Document, 'id' | 'value'>): boolean {
-  if (id?.apiVersion !== 'rbac.authorization.k8s.io/v1') return false;
-  const key = qualified(id.namespace, id.name);
-  if (id.kind === 'Role' || id.kind === 'ClusterRole') return roles.has(key);
+export function isKubernetesRole(
+  type: { readonly apiVersion: string; readonly kind: string } | undefined,
+  value: unknown,
+): boolean {
+  if (type?.apiVersion !== 'rbac.authorization.k8s.io/v1') return false;
+  const name = textAt(value, 'metadata', 'name');
+  const key = qualified(textAt(value, 'metadata', 'namespace'), name);
+  if (type.kind === 'Role' || type.kind === 'ClusterRole') return roles.has(key);
   const subjects = bindings.get(key);
   return (
     subjects !== undefined &&
-    `${textAt(value, 'roleRef', 'kind')}Binding` === id.kind &&
-    textAt(value, 'roleRef', 'name') === (BOUND_ROLES[key] ?? id.name) &&
+    `${textAt(value, 'roleRef', 'kind')}Binding` === type.kind &&
+    textAt(value, 'roleRef', 'name') === (BOUND_ROLES[key] ?? name) &&
     listAt(value, 'subjects').every((subject) => subjects.includes(subjectOf(subject)))
   );
 }

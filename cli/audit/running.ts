@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the objects that an audit judges from the cluster, one namespace after the other.
+import { asksCluster, environmentOfNamespace, exactNamespaces } from '../../engine/context/namespaces.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import type { Source } from '../../engine/index.ts';
+import type { Inventory } from '../../engine/inventory/index.ts';
+import type { Cluster, Listed, Listing } from '../../webhook/index.ts';
+import type { Args } from '../args.ts';
+import { oneLine } from '../escape/log.ts';
+import type { Io } from '../io.ts';
+import { withProgress } from '../output/progress.ts';
+
+/** The objects of one decision. They are all in the same namespace, or all without one. */
+export interface Running {
+  /** The name of the record's file, without its extension. */
+  readonly name: string;
+  readonly title: string;
+  readonly sources: readonly Source[];
+  /** The objects that rules see as `data.inventory`, if the Project lists any. */
+  readonly inventory: Inventory | undefined;
+}
+
+/** The Project of an audit, and the environment that was chosen. */
+export interface Audited {
+  readonly project: Project | undefined;
+  readonly environment: Environment | undefined;
+}
+
+/** One record can hold this many objects together with their images. */
+const MOST_OBJECTS = 500;
+
+/** Yields the objects of each namespace. A namespace with many objects comes in several parts. */
+export async function* runningIn(args: Args, io: Io, audited: Audited): AsyncGenerator<Running, void> {
+  const { listedInventory, openCluster, openListing } = await import('../../webhook/index.ts');
+  const { project, environment } = audited;
+  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
+  const cluster = await openCluster({
+    ...(kubeconfig === undefined ? {} : { kubeconfig }),
+    ...(context === undefined ? {} : { context }),
+    env: io.env,
+    isInteractive: io.inIsTerminal === true,
+    now: io.now,
+  });
+  const without = args.list('without');
+  const listing = await openListing(cluster, { without, hasAllRoles: args.has('all-roles') });
+  for (const left of without) io.err(`note: not audited: ${oneLine(left)}\n`);
+  const inventory = project?.inventory && listedInventory(cluster, project.inventory, io.now);
+  const isNamed = args.has('namespaces');
+  const namespaces = isNamed ? args.list('namespaces') : await namespacesOf(audited, cluster, listing);
+  const hasClusterScope = !isNamed && (environment === undefined || environment.clusterScoped === true);
+  for (const namespace of [...namespaces, ...(hasClusterScope ? [undefined] : [])]) {
+    const { pages, ownRoles } = await withProgress(io, 'listing', () => listing.list(namespace));
+    const place = oneLine(namespace ?? 'the cluster itself');
+    if (ownRoles > 0)
+      io.err(
+        `note: not audited in ${place}: Kubernetes' own roles and bindings (${ownRoles}); --all-roles includes them\n`,
+      );
+    const parts = partsOf(pages);
+    for (const [at, sources] of parts.entries())
+      yield { ...namesOf(namespace, at + 1, parts.length), sources, inventory: await inventory?.() };
+    if (parts.length === 0) io.err(`note: nothing to judge in ${place}\n`);
+  }
+}
+
+/** The namespaces of the environment, found as the webhook finds them. An environment that states no namespaces has all of them. */
+async function namespacesOf(
+  { project, environment }: Audited,
+  cluster: Cluster,
+  listing: Listing,
+): Promise<readonly string[]> {
+  const exact = environment && exactNamespaces(environment);
+  if (exact !== undefined) return exact;
+  const all = await listing.namespaces();
+  if (project === undefined || environment === undefined) return all;
+  if (environment.namespaces === undefined && !asksCluster(environment)) return all;
+  const { namespacesIn, placementOf } = await import('../../webhook/index.ts');
+  const here = {
+    environments: project.environments.filter(
+      (one) => one.cluster === undefined || one.cluster === environment.cluster,
+    ),
+  };
+  const own: string[] = [];
+  for (const namespace of all) {
+    const placement = await placementOf(namespace, here, namespacesIn(cluster));
+    const name =
+      placement === undefined ? environmentOfNamespace(here, namespace)?.name : placement.environment;
+    if (name === environment.name) own.push(namespace);
+  }
+  return own;
+}
+
+function namesOf(
+  namespace: string | undefined,
+  part: number,
+  parts: number,
+): Pick<Running, 'name' | 'title'> {
+  const name = namespace ?? '_cluster';
+  const title = namespace === undefined ? 'objects of no namespace' : `namespace ${namespace}`;
+  return parts === 1
+    ? { name, title }
+    : { name: `${name}-${part}`, title: `${title}, part ${part} of ${parts}` };
+}
+
+/** Joins pages into parts that each fit into one record. */
+function partsOf(pages: readonly Listed[]): readonly Running['sources'][] {
+  const parts: { readonly sources: Source[]; objects: number }[] = [];
+  for (const { source, objects } of pages) {
+    const last = parts.at(-1);
+    if (last === undefined || last.objects + objects > MOST_OBJECTS)
+      parts.push({ sources: [source], objects });
+    else {
+      last.sources.push(source);
+      last.objects += objects;
+    }
+  }
+  return parts.map(({ sources }) => sources);
+}

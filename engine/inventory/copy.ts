@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the inventory in the data of one loaded policy up to date. Only changed objects are written.
+import { parseJson } from '../../attest/parse.ts';
+import type { Policy } from '../policy/policy.ts';
+import { follow } from './feed.ts';
+import { type InventoryState, type InventoryUsed, STATE_KEY } from './inventory.ts';
+
+/** The copy of an inventory in one policy. */
+export interface InventoryCopy {
+  readonly memory: SharedArrayBuffer;
+  /** Applies the changes since the last call. @throws {EngineError} POLICY_LIMIT | POLICY_DATA. The copy is then unusable. */
+  update(): InventoryState;
+  /** Sets `data.countersign.inventory`. */
+  state(used: InventoryUsed): void;
+}
+
+const ROOT = 'inventory';
+
+/** Replaces `data.inventory` of a policy, also one that came from its data files. @throws {EngineError} POLICY_LIMIT */
+export function openCopy(
+  { setLiveData }: Pick<Policy, 'setLiveData'>,
+  memory: SharedArrayBuffer,
+): InventoryCopy {
+  setLiveData([ROOT], Buffer.from('{"cluster":{},"namespace":{}}'));
+  const changes = follow(memory);
+  const present = new Set<string>();
+  /** The number of objects below each path that leads to an object. */
+  const counts = new Map<string, number>();
+  let state: InventoryState = { trouble: 'it has not been listed yet' };
+  let stated = '';
+
+  /** Counts an object in or out, and returns the shortest path with nothing left below it. */
+  function count(path: readonly string[], step: 1 | -1): readonly string[] {
+    let empty = path;
+    for (let length = path.length - 1; length > 1; length--) {
+      const key = path.slice(0, length).join('\n');
+      const left = (counts.get(key) ?? 0) + step;
+      if (left > 0) counts.set(key, left);
+      else if (counts.delete(key)) empty = path.slice(0, length);
+    }
+    return empty;
+  }
+
+  function apply(key: string, json: Buffer | undefined): void {
+    const path: readonly string[] = parseJson(key);
+    if (json !== undefined) {
+      if (!present.has(key)) count(path, 1);
+      present.add(key);
+      setLiveData([ROOT, ...path], json);
+    }
+    // An empty namespace or kind goes too. A rule would otherwise see a difference between an old thread and a new one.
+    else if (present.delete(key)) setLiveData([ROOT, ...count(path, -1)], undefined);
+  }
+
+  return {
+    memory,
+    update() {
+      for (const [key, json] of changes())
+        if (key === STATE_KEY) state = parseJson(String(json));
+        else apply(key, json);
+      return state;
+    },
+    state(used) {
+      const text = JSON.stringify(used);
+      if (text !== stated) setLiveData(['countersign', ROOT], Buffer.from(text));
+      stated = text;
+    },
+  };
+}

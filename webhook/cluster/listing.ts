@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists the objects that `countersign audit` judges.
+import { isRecord, textAt } from '../../attest/members.ts';
+import type { Source } from '../../engine/index.ts';
+import type { Cluster } from './access.ts';
+import { isKubernetesRole } from './own_roles.ts';
+import { type Page, pagesOf, parsed } from './pages.ts';
+import { judgedResources, type Resource } from './resources.ts';
+
+/** One page of a listing. `engine/manifest` extracts the objects. */
+export interface Listed {
+  readonly source: Source;
+  readonly objects: number;
+}
+
+/** Lists the objects of a cluster that the webhook would judge. Each function rejects as `Cluster.get` does. */
+export interface Listing {
+  /** The names of all namespaces, sorted. */
+  namespaces(): Promise<readonly string[]>;
+  /** The objects of one namespace, or the cluster-scoped objects if undefined. `ownRoles` counts the roles that were left out. */
+  list(
+    namespace: string | undefined,
+  ): Promise<{ readonly pages: readonly Listed[]; readonly ownRoles: number }>;
+}
+
+/** The objects that a listing leaves out. */
+export interface ListingOptions {
+  /** Names of resources. */
+  readonly without: readonly string[];
+  /** Whether the roles and bindings of Kubernetes itself are listed too. */
+  readonly hasAllRoles: boolean;
+}
+
+/** Rejects as `judgedResources` does. */
+export async function openListing(
+  cluster: Cluster,
+  { without, hasAllRoles }: ListingOptions,
+): Promise<Listing> {
+  const resources = await judgedResources(cluster, without);
+  return {
+    namespaces: async () => {
+      const pages = await pagesOf(cluster, '/api/v1/namespaces');
+      return pages.flatMap(({ items }) => items.map((item) => textAt(item, 'metadata', 'name') ?? '')).sort();
+    },
+    list: async (namespace) => {
+      const place = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
+      const pages: Listed[] = [];
+      let ownRoles = 0;
+      for (const resource of resources.filter(
+        ({ isNamespaced }) => isNamespaced === (namespace !== undefined),
+      )) {
+        const path = `${resource.base}${place}/${resource.resource}`;
+        const whole = await pagesOf(cluster, path);
+        const kept = hasAllRoles ? whole : whole.map((page) => withoutOwnRoles(page, resource));
+        ownRoles += objectsIn(whole) - objectsIn(kept);
+        pages.push(...listedOf(kept, path));
+      }
+      return { pages, ownRoles };
+    },
+  };
+}
+
+const objectsIn = (pages: readonly Page[]): number => pages.reduce((sum, { items }) => sum + items.length, 0);
+
+const listedOf = (pages: readonly Page[], path: string): readonly Listed[] =>
+  pages
+    .filter(({ items }) => items.length > 0)
+    .map(({ bytes, items }, index) => ({
+      source: { name: index === 0 ? path : `${path}?page=${index + 1}`, bytes },
+      objects: items.length,
+    }));
+
+/** A page without such roles keeps its bytes. */
+function withoutOwnRoles(page: Page, { base, kind }: Resource): Page {
+  const type = { apiVersion: base.replace(/^\/apis?\//, ''), kind };
+  const items = page.items.filter((item) => !isKubernetesRole(type, item));
+  if (items.length === page.items.length) return page;
+  const list = parsed(base, page.bytes);
+  return { items, bytes: Buffer.from(JSON.stringify({ ...(isRecord(list) ? list : {}), items })) };
+}
