@@ -47,6 +47,9 @@ const FILES: Readonly<Record<string, Exports>> = {
   },
 };
 
+/** The ES modules of these packages load other packages by `createRequire`, which a bundler cannot follow. */
+const AS_COMMONJS: ReadonlySet<string> = new Set(['@opentelemetry/exporter-trace-otlp-grpc']);
+
 /** Makes the sources load a built-in package from its file. Other packages stay imports that npm's folders answer. */
 export const builtIns: Plugin = {
   name: 'built-in packages',
@@ -77,8 +80,10 @@ async function buildOne(
   root: string,
   [file, exports]: readonly [string, Exports],
 ): Promise<PackageFile & { readonly folders: readonly string[] }> {
-  const lines = Object.entries(exports).map(
-    ([name, used]) => `export { ${used.join(', ')} } from '${name}';`,
+  const lines = Object.entries(exports).map(([name, used]) =>
+    AS_COMMONJS.has(name)
+      ? `export const { ${used.join(', ')} } = require('${name}');`
+      : `export { ${used.join(', ')} } from '${name}';`,
   );
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,

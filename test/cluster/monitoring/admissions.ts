@@ -8,27 +8,22 @@ import { grant, serviceAccount } from '../accounts.ts';
 import { type Access, call, field, kubectl, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { waitFor } from '../process.ts';
-import { mayMount, PATIENCE, type Replica, startReplica } from './replica.ts';
+import { example, mayMount, PATIENCE, type Replica, startReplica } from './replica.ts';
 import { eventsAbout, type Scene, waitForEvent } from './scene.ts';
 
 const PODS = '/api/v1/namespaces/shop/pods';
 const SECRET = 'value-that-stays-in-the-object';
-const RULE = 'pod.privileged';
+const RULE = 'pod.read-only-root';
+const IMAGE = `registry.shop.example/shop/web@sha256:${'1'.repeat(64)}`;
 const OPERATOR = 'system:serviceaccount:shop:operator';
 
-const pod = (name: string, metadata: object = {}, privileged = true): object => ({
-  metadata: { name, ...metadata },
-  spec: {
-    containers: [
-      {
-        name: 'app',
-        image: 'registry.example/app:1',
-        env: [{ name: 'A', value: SECRET }],
-        securityContext: { privileged },
-      },
-    ],
-  },
-});
+/** The pod of the allowed example, with one finding unless it is safe. */
+function pod(name: string, metadata: object = {}, isSafe = false): object {
+  const { spec } = JSON.parse(example('allowed')).request.object.spec.template;
+  spec.containers[0].env = [{ name: 'A', value: SECRET }];
+  spec.containers[0].securityContext.readOnlyRootFilesystem = isSafe;
+  return { metadata: { name, ...metadata }, spec };
+}
 
 export async function admissions(scene: Scene, receiver: Receiver): Promise<void> {
   const { admin, directory, connection } = scene;
@@ -86,7 +81,7 @@ async function events({ admin, tally }: Scene, operator: Access): Promise<void> 
   const statuses = [
     (await call(admin, 'POST', PODS, pod('by-person'))).status,
     (await call(operator, 'POST', `${PODS}?dryRun=All`, pod('dry-run'))).status,
-    (await call(operator, 'POST', PODS, pod('allowed', {}, false))).status,
+    (await call(operator, 'POST', PODS, pod('allowed', {}, true))).status,
   ];
   await tally.check(
     'the denials of a controller are one event, which kubectl describe shows on the owner',
@@ -108,8 +103,7 @@ async function events({ admin, tally }: Scene, operator: Access): Promise<void> 
     },
   );
   await tally.check('a denied update by a controller is an event on the object', async () => {
-    const patch =
-      '[{"op": "replace", "path": "/spec/containers/0/image", "value": "registry.example/app:2"}]';
+    const patch = `[{"op": "replace", "path": "/spec/containers/0/image", "value": "${IMAGE}"}]`;
     expectSame(
       'exit code',
       (await kubectl(operator, ['patch', '--namespace', 'shop', 'pod/old', '--type=json', '--patch', patch]))
@@ -198,7 +192,7 @@ async function fullDisk({ tally, admin, directory }: Scene, replica: Replica): P
       expectSame('/readyz', (await replica.ask('/readyz')).status, 200);
       let attempt = 0;
       const refusal = async (): Promise<string | undefined> => {
-        const { status, message } = await call(admin, 'POST', PODS, pod(`late-${attempt++}`, {}, false));
+        const { status, message } = await call(admin, 'POST', PODS, pod(`late-${attempt++}`, {}, true));
         return status === 201 ? undefined : message;
       };
       expectParts('the refusal', await waitFor('a refusal', refusal, PATIENCE), [

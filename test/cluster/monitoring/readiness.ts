@@ -5,7 +5,7 @@ import { expectParts, expectSame } from '../checks/tally.ts';
 import type { Postgres } from '../postgres.ts';
 import { waitFor } from '../process.ts';
 import { startProxy, type TcpProxy } from './proxy.ts';
-import { example, mayMount, PATIENCE, type Replica, startReplica } from './replica.ts';
+import { example, mayMount, PATIENCE, PROJECT, type Replica, startReplica } from './replica.ts';
 import { eventsAbout, LEASES, type Scene, waitForEvent } from './scene.ts';
 
 const CAN_RECORD = 'countersign_can_record';
@@ -29,8 +29,12 @@ export async function readiness(scene: Scene, postgres: Postgres): Promise<void>
     '--drain-delay',
     '0',
   ];
-  const one = await startReplica(directory, 'one', { flags: flags(ways[0], '1') });
-  const two = await startReplica(directory, 'two', { flags: flags(ways[1], '0'), keysOf: one });
+  const one = await startReplica(directory, 'one', { flags: flags(ways[0], '1'), project: PROJECT });
+  const two = await startReplica(directory, 'two', {
+    flags: flags(ways[1], '0'),
+    project: PROJECT,
+    keysOf: one,
+  });
   try {
     await sharedTrouble(scene, { one, two, ways });
     await ownTrouble(scene, { one, two, ways });

@@ -9,6 +9,18 @@ import { type Running, start, waitFor } from '../process.ts';
 import { LAUNCHER } from '../serve.ts';
 
 export const PATIENCE = { patienceMs: 120_000 };
+/** With a Project, a server stores the inputs of its decisions. */
+export const PROJECT = `apiVersion: countersign.dev/v1alpha1
+kind: Project
+environments:
+  - name: production
+    tier: production
+    namespaces: [shop]
+    packs:
+      - name: baseline
+        parameters:
+          images.registry: {registries: [registry.shop.example]}
+`;
 const EXAMPLES = join(import.meta.dirname, '..', '..', '..', 'examples', 'admission');
 const DISK_MIB = 24;
 /** Linux lets users mount a file system in a namespace of their own, unless it is told not to. */

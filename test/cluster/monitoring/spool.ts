@@ -4,22 +4,17 @@ import { expectParts, expectSame } from '../checks/tally.ts';
 import type { Postgres } from '../postgres.ts';
 import { waitFor } from '../process.ts';
 import { startProxy } from './proxy.ts';
-import { example, mayMount, PATIENCE, startReplica } from './replica.ts';
+import { example, mayMount, PATIENCE, PROJECT, startReplica } from './replica.ts';
 import type { Scene } from './scene.ts';
 
-const PROJECT = `apiVersion: countersign.dev/v1alpha1
-kind: Project
-ledger: {onFailure: spool, spool: disk}
-environments:
-  production:
-    policies: [{pack: baseline}]
+const SPOOLING = `${PROJECT}ledger: {directory: state, onFailure: spool, spool: disk}
 `;
 const SPOOLED = 'countersign_ledger_lag_records{stage="spool"}';
 
 export async function spool({ tally, directory }: Scene, postgres: Postgres): Promise<void> {
   const way = await startProxy(await postgres.database());
-  const flags = ['--ledger', way.url, '--env', 'production', '--readers', '0'];
-  const replica = await startReplica(directory, 'spooling', { flags, project: PROJECT, state: 'state' });
+  const flags = ['--ledger', way.url, '--readers', '0'];
+  const replica = await startReplica(directory, 'spooling', { flags, project: SPOOLING, state: 'state' });
   try {
     await tally.check(
       'with a spool, a silent database is a metric, and requests are soon answered again',
