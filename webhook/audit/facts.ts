@@ -22,7 +22,7 @@ export interface Policies {
 
 /** The parts of a server that know the facts. Admissions ask the same ones. */
 export interface FactSources {
-  readonly connection: Connection;
+  readonly connection: Pick<Connection, 'namespace'>;
   readonly placing: Pick<Placing, 'place'>;
   readonly prepared: Pick<Prepared, 'ask'>;
   readonly now: () => Date;

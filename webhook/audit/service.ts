@@ -3,6 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import type { JudgeParts } from '../../engine/review/packed.ts';
 import type { AskedOf } from '../claims/scope.ts';
+import type { Connection } from '../cluster/connection.ts';
 import { keepCompeting, openCandidate } from '../cluster/lease.ts';
 import { refuseUnknownResources } from '../cluster/resources.ts';
 import { WebhookError } from '../error.ts';
@@ -23,6 +24,7 @@ export interface AuditSettings {
 
 /** The parts of a server that its audits use. */
 export interface AuditParts extends FactSources {
+  readonly connection: Connection;
   /** The folder of the built programs. */
   readonly toolchain: string;
   readonly gauges: Gauges;

@@ -23,7 +23,7 @@ export const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 export const LEASE = '/apis/coordination.k8s.io/v1/namespaces/countersign/leases/countersign-audit';
 export const PATIENCE = { patienceMs: 120_000 } as const;
 
-const PACKS = '[{name: baseline, parameters: {images.registry: {registries: [registry.example]}}}]';
+export const PACKS = '[{name: baseline, parameters: {images.registry: {registries: [registry.example]}}}]';
 const PROJECT = `apiVersion: countersign.dev/v1alpha1
 kind: Project
 unmapped: allow

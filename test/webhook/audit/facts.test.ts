@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+import { describe, expect, it } from '@jest/globals';
+import { type FactSources, factsFor } from '../../../webhook/audit/facts.ts';
+import type { AskedClaims } from '../../../webhook/claims/scope.ts';
+import { WebhookError } from '../../../webhook/error.ts';
+import { FACTS, projectOf } from '../../engine/judge.ts';
+
+const project = projectOf({ environments: [{ name: 'system', tier: 'other', namespaces: ['kube-system'] }] });
+const ASKED: AskedClaims = {
+  parts: { access: { plainHttp: [], privateHosts: [] }, signers: [] },
+  registries: ['r.example'],
+  isLive: false,
+  trustDigest: 'trust',
+};
+const images = ['cached', 'fetched', 'broken'].map((digest) => ({
+  registry: 'r.example',
+  repository: 'a',
+  digest,
+}));
+
+function factsOf(namespace: string, more: Partial<FactSources> = {}, asked?: AskedClaims) {
+  const sources: FactSources = {
+    connection: { namespace: 'countersign' },
+    placing: { place: async () => undefined },
+    prepared: {
+      ask: (_, { digest }) =>
+        digest === 'cached'
+          ? { known: { texts: ['one'] } }
+          : {
+              done: Promise.resolve(
+                digest === 'fetched'
+                  ? { texts: ['two'] }
+                  : { error: new WebhookError('CLAIMS_UNAVAILABLE', 'no registry') },
+              ),
+            },
+    },
+    now: () => FACTS.time,
+    ...more,
+  };
+  const policies = { parts: { project, environments: new Map() }, asked: () => asked };
+  return factsFor(policies, { images: async () => images }, sources)(namespace);
+}
+
+const failing = (error: Error): Partial<FactSources> => ({ placing: { place: () => Promise.reject(error) } });
+
+describe('the facts about a namespace', () => {
+  it('wait for attestations, and name the images whose attestations are unknown', async () => {
+    expect(await factsOf('shop', {}, ASKED)).toEqual({
+      change: {
+        claims: new Map(Object.entries({ cached: ['one'], fetched: ['two'] })),
+        trustDigest: 'trust',
+      },
+      unproved: new Map([['broken', 'no registry']]),
+    });
+  });
+
+  it("leave out the server's namespace and kube-system, unless an environment has them", async () => {
+    expect([await factsOf('countersign'), await factsOf('kube-system')]).toEqual([undefined, { change: {} }]);
+  });
+
+  it('say why its environment is ambiguous, but fail if the cluster cannot be asked', async () => {
+    expect(await factsOf('shop', failing(new WebhookError('NAMESPACE_UNKNOWN', 'several')))).toEqual({
+      change: {},
+      unplaced: 'several',
+    });
+    await expect(factsOf('shop', failing(new WebhookError('CLUSTER_REFUSED', 'refused')))).rejects.toThrow(
+      'refused',
+    );
+  });
+});
