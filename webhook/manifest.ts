@@ -1,26 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the model of the configuration as YAML, with comments for the person who applies it.
-import { type Configuration, configurationOf, webhookOf } from './configuration/model.ts';
-import type { Target } from './configuration/target.ts';
+import { type Configuration, webhookOf } from './configuration/model.ts';
 
 export { JUDGED, type Judged } from './configuration/rules.ts';
-export { hostOfUrl, type Target } from './configuration/target.ts';
-
-/** The configuration for policies that name no further kinds. */
-export function webhookManifest(
-  o: { readonly caCert: string; readonly namespace?: string } & Target,
-): string {
-  const settings = {
-    name: 'countersign',
-    target: o,
-    exempt: o.namespace === undefined ? [] : [o.namespace],
-    kinds: [],
-  };
-  return manifestOf(configurationOf(settings, { kinds: [], namespaceLabels: [] }, []), o.caCert);
-}
 
 /** The ValidatingWebhookConfiguration as YAML. @param caBundle PEM of the CAs that issue the server's certificates */
-export function manifestOf(configuration: Configuration, caBundle: string): string {
+export function webhookManifest(configuration: Configuration, caBundle: string): string {
   const { name, conditions, rules } = configuration;
   const webhook = webhookOf(configuration, caBundle);
   const { namespaceSelector, matchConditions, clientConfig } = webhook;

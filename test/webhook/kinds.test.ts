@@ -5,9 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { parse } from 'yaml';
-import { webhookManifest } from '../../webhook/index.ts';
-import { CA } from './harness.ts';
+import { FIXED_RULES } from '../../webhook/configuration/rules.ts';
 
 /** Kinds of Kubernetes that a rule may name, as `<group>/<resource>`; a rule about another one gets its line here. */
 const RESOURCES: Readonly<Record<string, string>> = {
@@ -41,7 +39,7 @@ const OTHER_WORDS = new Set([
   ...['RuntimeDefault', 'Localhost', 'ScheduleAnyway', 'True', 'Internet', 'Allow'],
 ]);
 /**
- * Kinds that only a pipeline check judges. The webhook is not registered for custom kinds, and a Secret in a cluster always has its values.
+ * Kinds outside the fixed rules. Custom kinds are registered when a loaded rule names them (registration/kinds.test.ts), and Secrets never.
  */
 const IN_PIPELINES = new Set([
   ...['ListenerSet', 'Route'],
@@ -76,16 +74,12 @@ function wordsOfRules(): ReadonlySet<string> {
 }
 
 function resourcesSent(): ReadonlySet<string> {
-  const service = { name: 'countersign', namespace: 'countersign' };
-  const rules: readonly { apiGroups: string[]; resources: string[]; operations: string[] }[] = parse(
-    webhookManifest({ caCert: CA, service }),
-  ).webhooks[0].rules;
   return new Set(
-    rules
-      .filter(({ operations }) => ['CREATE', 'UPDATE'].every((operation) => operations.includes(operation)))
-      .flatMap(({ apiGroups, resources }) =>
-        apiGroups.flatMap((group) => resources.map((resource) => `${group}/${resource}`)),
-      ),
+    FIXED_RULES.filter(({ operations }) =>
+      ['CREATE', 'UPDATE'].every((operation) => operations.includes(operation)),
+    ).flatMap(({ groups, resources }) =>
+      groups.flatMap((group) => resources.map((resource) => `${group}/${resource}`)),
+    ),
   );
 }
 

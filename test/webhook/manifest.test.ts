@@ -2,7 +2,10 @@
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { FIXED_CONDITIONS } from '../../webhook/configuration/conditions.ts';
-import { WebhookError, webhookManifest } from '../../webhook/index.ts';
+import { configurationOf } from '../../webhook/configuration/model.ts';
+import type { Target } from '../../webhook/configuration/target.ts';
+import { WebhookError } from '../../webhook/index.ts';
+import { webhookManifest } from '../../webhook/manifest.ts';
 import { expectThrown } from '../expect.ts';
 import { CA } from './harness.ts';
 
@@ -15,10 +18,20 @@ const rule = (group: string, resources: string[], operations = WRITES): unknown 
   scope: '*',
 });
 
+function printed({ namespace, ...target }: Target & { readonly namespace?: string }): string {
+  const settings = {
+    name: 'countersign',
+    target,
+    exempt: namespace === undefined ? [] : [namespace],
+    kinds: [],
+  };
+  return webhookManifest(configurationOf(settings, { kinds: [], namespaceLabels: [] }, []), CA);
+}
+
 describe('the webhook configuration', () => {
   it('fails closed, names each resource, and exempts by the label that the API server sets', () => {
     const service = { name: 'countersign', namespace: 'security' };
-    expect(parse(webhookManifest({ caCert: CA, namespace: 'security', service }))).toEqual({
+    expect(parse(printed({ namespace: 'security', service }))).toEqual({
       apiVersion: 'admissionregistration.k8s.io/v1',
       kind: 'ValidatingWebhookConfiguration',
       metadata: { name: 'countersign', labels: { 'app.kubernetes.io/name': 'countersign' } },
@@ -74,7 +87,7 @@ describe('the webhook configuration', () => {
   });
 
   it('exempts no namespace of the cluster but kube-system for a server outside of it, and says why', () => {
-    const text = webhookManifest({ caCert: CA, url: 'https://gate.example' });
+    const text = printed({ url: 'https://gate.example' });
     expect(parse(text).webhooks[0].namespaceSelector).toEqual({
       matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['kube-system'] }],
     });
@@ -86,7 +99,7 @@ describe('the webhook configuration', () => {
     ['https://[::1]:8443/', 'https://[::1]:8443/v1/admit'],
     ['https://gate.example/base/v1/admit', 'https://gate.example/base/v1/admit'],
   ])('calls %s at %s', (url, expected) => {
-    const manifest = parse(webhookManifest({ caCert: CA, namespace: 'countersign', url }));
+    const manifest = parse(printed({ namespace: 'countersign', url }));
     expect(manifest.webhooks[0].clientConfig).toEqual({
       url: expected,
       caBundle: Buffer.from(CA).toString('base64'),
@@ -96,11 +109,7 @@ describe('the webhook configuration', () => {
   it.each(['http://127.0.0.1', 'nowhere', 'https://u@x/', 'https://x/?a=b', 'https://x/#a'])(
     'refuses %s',
     (url) => {
-      expectThrown(
-        () => webhookManifest({ caCert: CA, namespace: 'countersign', url }),
-        WebhookError,
-        'URL_UNUSABLE',
-      );
+      expectThrown(() => printed({ namespace: 'countersign', url }), WebhookError, 'URL_UNUSABLE');
     },
   );
 });

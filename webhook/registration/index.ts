@@ -8,6 +8,5 @@
 export { judgedKind } from '../configuration/kinds.ts';
 export type { ConfigurationSettings } from '../configuration/model.ts';
 export { hostOfUrl } from '../configuration/target.ts';
-export { webhookManifest } from '../manifest.ts';
 export { printedConfiguration } from './printing.ts';
 export { openRegistration, type RegistrationSettings } from './registration.ts';

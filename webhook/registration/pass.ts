@@ -16,7 +16,7 @@ export interface RegisteredServer {
   useCertificate(certificate: ServingCertificate): void;
   /** Whether it can answer admissions at its normal speed. */
   isReady(): boolean;
-  readonly gauges?: Gauges;
+  readonly gauges: Gauges;
 }
 
 export interface PassOptions extends Omit<KeeperOptions, 'settings' | 'discover'> {

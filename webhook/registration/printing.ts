@@ -8,7 +8,7 @@ import type { Connection } from '../cluster/index.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
 import { type ConfigurationSettings, configurationOf } from '../configuration/model.ts';
 import { scopeOf } from '../configuration/scope.ts';
-import { manifestOf } from '../manifest.ts';
+import { webhookManifest } from '../manifest.ts';
 import { openSecret } from './secret.ts';
 import { secretStore } from './secret_store.ts';
 
@@ -36,7 +36,7 @@ export async function printedConfiguration(request: PrintRequest, system: Host &
         ? 'add --kubeconfig FILE, so that the API server can name them'
         : 'print the configuration again when their CustomResourceDefinitions are installed',
     );
-  return manifestOf(configuration, await bundleFor(request, system.now));
+  return webhookManifest(configuration, await bundleFor(request, system.now));
 }
 
 async function bundleFor(

@@ -115,7 +115,7 @@ function inCluster(
     const onCompared = (result: boolean): void => {
       isCurrent = result;
     };
-    if (configuration !== undefined) server.gauges?.publish('registration_ok', () => Number(isCurrent));
+    if (configuration !== undefined) server.gauges.publish('registration_ok', () => Number(isCurrent));
     const pass = openPass({
       onCompared,
       api,

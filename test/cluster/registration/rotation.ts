@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+// Certificates and CAs change while the API server makes a new connection for each request.
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+import type { Access } from '../api.ts';
+import { expectParts, expectSame } from '../checks/tally.ts';
+import type { Balancer } from './balancer.ts';
+import {
+  annotate,
+  isDenied,
+  type Replica,
+  type Scene,
+  secretMember,
+  startReplica,
+  trustedCas,
+  tryUnsafePod,
+  until,
+  untilJudged,
+} from './scene.ts';
+
+const AT_ONCE = 4;
+
+interface Load {
+  /** The messages of all requests that the webhook did not answer. */
+  readonly failures: readonly string[];
+  /** Waits for one more wave, stops, and describes the load. */
+  stop(): Promise<string>;
+}
+
+/** Sends waves of requests. Between two waves all connections to the webhook end. */
+function startLoad(admin: Access, balancer: Balancer): Load {
+  const failures: string[] = [];
+  const before = balancer.connections();
+  let [waves, lastWave] = [0, Number.POSITIVE_INFINITY];
+  const running = (async (): Promise<void> => {
+    for (; waves <= lastWave; waves += 1) {
+      await balancer.disconnect();
+      const answers = await Promise.all(Array.from({ length: AT_ONCE }, () => tryUnsafePod(admin)));
+      failures.push(...answers.filter((answer) => !isDenied(answer)).map(({ message }) => message));
+    }
+  })().catch((error: unknown) => void failures.push(String(error)));
+  return {
+    failures,
+    stop: async () => {
+      lastWave = waves + 1;
+      await running;
+      const handshakes = balancer.connections() - before;
+      if (handshakes < waves) throw new Error(`${waves} waves needed only ${handshakes} connections`);
+      return `${waves * AT_ONCE} requests on ${handshakes} new connections`;
+    },
+  };
+}
+
+/** Runs some work under load, and fails if a request was not answered. */
+async function withoutFailure(admin: Access, balancer: Balancer, work: () => Promise<void>): Promise<string> {
+  const load = startLoad(admin, balancer);
+  await work().finally(load.stop);
+  expectSame('failed requests', load.failures, []);
+  return load.stop();
+}
+
+/** The serial number of the certificate that a replica serves now. Rejects unless one of the CAs issued it. */
+async function serialOf({ port }: Replica, cas: readonly string[]): Promise<string> {
+  const socket = connect({ port, host: '127.0.0.1', ca: [...cas] });
+  await once(socket, 'secureConnect');
+  const { serialNumber } = socket.getPeerCertificate();
+  socket.destroy();
+  return serialNumber;
+}
+
+/** Asks for a new CA, and waits until it is the only one. */
+async function renewCa(admin: Access, replicas: readonly Replica[]): Promise<void> {
+  const [old] = await trustedCas(admin);
+  await annotate(admin, 'renew-ca', 'now');
+  await until('the old CA has left the bundle', async () => !(await trustedCas(admin)).includes(old ?? ''));
+  const cas = await trustedCas(admin);
+  expectSame('CAs in the bundle', cas.length, 1);
+  await Promise.all(replicas.map((replica) => serialOf(replica, cas)));
+}
+
+export async function rotations(
+  { admin, tally }: Scene,
+  balancer: Balancer,
+  replicas: readonly Replica[],
+): Promise<void> {
+  const serials = async (): Promise<readonly string[]> => {
+    const cas = await trustedCas(admin);
+    return Promise.all(replicas.map((replica) => serialOf(replica, cas)));
+  };
+  const renewCertificates = async (): Promise<void> => {
+    for (let round = 1; round <= 100; round += 1) {
+      const before = await serials();
+      await annotate(admin, 'renew-certificates', String(round));
+      await until('both replicas have a new certificate', async () =>
+        (await serials()).every((serial) => !before.includes(serial)),
+      );
+    }
+  };
+  const renewCas = async (): Promise<void> => {
+    for (let round = 1; round <= 3; round += 1) await renewCa(admin, replicas);
+  };
+  await tally.check(
+    'two replicas change their certificates 100 times and their CA 3 times without a failed handshake',
+    () =>
+      withoutFailure(admin, balancer, async () => {
+        await Promise.all([renewCertificates(), renewCas()]);
+      }),
+  );
+}
+
+/** The counter-example: the load notices a certificate whose CA has not reached the bundle first. */
+export async function wrongOrder(
+  scene: Scene,
+  balancer: Balancer,
+  replicas: readonly Replica[],
+): Promise<void> {
+  await scene.tally.check(
+    'the same load fails if a replica switches before its CA is in the bundle',
+    async () => {
+      const hasty = await startReplica(scene, 'hasty', []);
+      const ports = replicas.map(({ port }) => port);
+      const load = startLoad(scene.admin, balancer);
+      balancer.use([...ports, hasty.port]);
+      await until('a request fails', () => load.failures.length > 0).finally(load.stop);
+      balancer.use(ports);
+      await hasty.running.stop('SIGKILL');
+      expectParts('failure', load.failures[0] ?? '', ['certificate signed by unknown authority']);
+      return undefined;
+    },
+  );
+}
+
+export async function slowReplica(
+  { admin, tally }: Scene,
+  [first, slow]: readonly [Replica, Replica],
+): Promise<void> {
+  await tally.check(
+    'the old CA stays in the bundle until a replica that was paused has switched',
+    async () => {
+      const [old = ''] = await trustedCas(admin);
+      slow.running.signal('SIGSTOP');
+      try {
+        await annotate(admin, 'renew-ca', 'now');
+        await until('the first replica has switched', () =>
+          serialOf(first, [old]).then(
+            () => false,
+            () => true,
+          ),
+        );
+        const switchedMs = performance.now();
+        await until(
+          'two overlaps have passed',
+          () => performance.now() - switchedMs > 2 * OVERLAP_SECONDS * 1000,
+        );
+        expectSame(
+          'the previous CA',
+          [(await trustedCas(admin))[0], await secretMember(admin, 'ca.previous.crt')],
+          [old, old],
+        );
+      } finally {
+        slow.running.signal('SIGCONT');
+      }
+      await until('the old CA has left the bundle', async () => !(await trustedCas(admin)).includes(old));
+      await serialOf(slow, await trustedCas(admin));
+      return undefined;
+    },
+  );
+}
+
+export async function withoutSecret(
+  { admin, tally }: Scene,
+  balancer: Balancer,
+  replica: Replica,
+): Promise<void> {
+  await tally.check('one replica without a Secret changes its CA without a failed handshake', async () => {
+    await untilJudged(admin);
+    return withoutFailure(admin, balancer, () => renewCa(admin, [replica]));
+  });
+}
+
+/** Long enough for the API server of a slow machine to notice a change. */
+export const OVERLAP_SECONDS = 3;

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// Examines which namespaces the webhook judges.
+import { asksCluster, environmentOfNamespace } from '../../engine/context/namespaces.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { about, type Diagnosis, listed } from './diagnosis.ts';
+
+export interface NamespaceFacts {
+  readonly all: readonly string[];
+  readonly judged: ReadonlySet<string>;
+  /** The namespace of the webhook; undefined if it runs outside the cluster. */
+  readonly own: string | undefined;
+  readonly project: Project | undefined;
+}
+
+/** Kubernetes creates these namespaces, and writes nothing there that is judged. */
+const IDLE = ['kube-public', 'kube-node-lease'];
+
+export function namespacesOf({ all, judged, own, project }: NamespaceFacts): readonly Diagnosis[] {
+  const { ok, warn, fail } = about('namespaces');
+  const exempt = all.filter((name) => !judged.has(name));
+  const vital = ['kube-system', own ?? ''].filter((name) => judged.has(name));
+  const named = (project?.environments ?? [])
+    .flatMap(({ namespaces = [] }) => namespaces)
+    .filter((name) => exempt.includes(name));
+  const unmapped =
+    project?.unmapped === 'deny' && !project.environments.some(asksCluster)
+      ? [...judged].filter(
+          (name) => !IDLE.includes(name) && environmentOfNamespace(project, name) === undefined,
+        )
+      : [];
+  const found = [
+    vital.length > 0 &&
+      fail(
+        `the webhook judges ${listed(vital)}, so the cluster cannot bring the webhook back`,
+        'start the server with --register and its own --namespace, or print the configuration with them',
+      ),
+    named.length > 0 &&
+      warn(
+        `the Project has an environment for ${listed(named)}, but the configuration leaves it out`,
+        'remove the namespace from the Project or from --exempt-namespace',
+      ),
+    unmapped.length > 0 &&
+      warn(
+        `every change is denied in namespaces without an environment: ${listed(unmapped)}`,
+        'add them to an environment, or set "unmapped: warn"',
+      ),
+  ].filter((one) => one !== false);
+  return found.length > 0
+    ? found
+    : [ok(`${judged.size} of ${all.length} namespaces are judged; left out: ${listed(exempt)}`)];
+}
