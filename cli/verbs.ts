@@ -44,6 +44,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'serve the Kubernetes webhook',
     load: async () => (await import('./serve/serve.ts')).serve,
   },
+  doctor: {
+    task: 'clusters',
+    summary: 'examine the webhook and what it depends on',
+    load: async () => (await import('./doctor/doctor.ts')).doctor,
+  },
   rollout: {
     task: 'clusters',
     summary: 'show by team what deny would refuse',

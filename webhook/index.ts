@@ -21,6 +21,7 @@
 // - `cluster/` reads, writes and watches the objects of a running cluster.
 // - `audit/` judges the running objects in the background, and `inventory/` watches the objects that rules read as `data.inventory`.
 // - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.
+// - `diagnosis/` examines a webhook in its cluster, for `doctor`.
 // - `certificate.ts` stores a CA and a certificate in the state folder.
 // - `configuration/` models the webhook configuration. `manifest.ts` prints it, and `registration/` keeps it current in the cluster.
 export { type JudgingThreads, openThreads, type ThreadsOptions } from './admission/threads.ts';
@@ -42,6 +43,7 @@ export {
   openClusterApi,
   openListing,
 } from './cluster/index.ts';
+export { type Diagnosis, examineCluster } from './diagnosis/index.ts';
 export { WebhookError, type WebhookErrorCode } from './error.ts';
 export { listedInventory } from './inventory/index.ts';
 export { DEFAULT_LIMITS, type Limits } from './limits.ts';

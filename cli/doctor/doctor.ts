@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Project, projectIn } from '../../engine/context/project.ts';
+import { EngineError } from '../../engine/index.ts';
+import type { JudgeParts } from '../../engine/review/packed.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { loadLock, memoryFile } from '../../project/bundles/lock.ts';
+import { messageOf } from '../../project/cause.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { type Found, findProject, stateOf } from '../../project/project.ts';
+import type { Diagnosis } from '../../webhook/index.ts';
+import type { Args, Verb } from '../args.ts';
+import { type ExitCode, reportError, UsageError } from '../exit.ts';
+import { hostOf, type Io, mayColour } from '../io.ts';
+import { paintFor } from '../output/text/paint.ts';
+import { DEFAULT_NAME, objectName } from '../serve/registration.ts';
+import { judgeSettings } from '../serve/serve.ts';
+import { examineProject } from './project.ts';
+import { countsOf, doctorJson, doctorText } from './report.ts';
+
+const DEFAULT_DAYS = 14;
+
+export const doctor: Verb = {
+  name: 'doctor',
+  summary:
+    'Examines the Project and the webhook of a cluster, and says what would keep the cluster from recovering.',
+  positionals: '',
+  details: [
+    'Changes nothing: the only write is a dry run. Without a kubeconfig, only the Project is examined.',
+    'Exit code: 0 nothing fails; 1 something fails; 3 or 4 the Project or its policies cannot be loaded; 5 a part of the cluster cannot be read.',
+  ].join('\n'),
+  flags: {
+    project: {
+      value: 'FILE',
+      help: 'the Project of the server (default countersign.yaml in this folder, if there is one)',
+    },
+    cluster: {
+      value: 'NAME',
+      help: 'name of the cluster, if environments of the Project belong to clusters',
+    },
+    kubeconfig: { value: 'FILE', help: 'how the cluster is reached (default as kubectl has it)' },
+    context: { value: 'NAME', help: 'context of the kubeconfig (default the current one)' },
+    configuration: {
+      value: 'NAME',
+      help: `name of the ValidatingWebhookConfiguration (default ${DEFAULT_NAME})`,
+    },
+    'no-cluster': { excludes: ['kubeconfig', 'context', 'configuration'], help: 'examine only the Project' },
+    days: { value: 'N', help: `warn of dates within this many days (default ${DEFAULT_DAYS})` },
+    format: { value: 'text|json', help: 'how to print the results' },
+    'fail-on': { value: 'fail|warn', help: 'warn: exit with 1 for warnings too' },
+  },
+  run,
+};
+
+/** What the files on this machine show. */
+interface Local {
+  readonly diagnoses: readonly Diagnosis[];
+  readonly project?: Project;
+  readonly parts?: JudgeParts;
+  /** The exit code of an error while loading. */
+  readonly exit?: ExitCode;
+}
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  if (args.positionals.length > 0)
+    throw new UsageError(
+      `unexpected argument ${JSON.stringify(args.positionals[0])}`,
+      'see countersign doctor --help',
+    );
+  const isJson = choice(args, 'format', ['text', 'json']) === 'json';
+  const isStrict = choice(args, 'fail-on', ['fail', 'warn']) === 'warn';
+  const name = objectName('configuration', args.text('configuration') ?? DEFAULT_NAME, { hasDots: true });
+  const hasCluster = !args.has('no-cluster') && hasKubeconfig(args, io);
+  const local = await examineFiles(args, io, hasCluster);
+  if (local.diagnoses.length === 0 && !hasCluster)
+    throw new EngineError('INPUT_EMPTY', 'there is neither a Project nor a cluster to examine', {
+      hint: 'name them with --project FILE or --kubeconfig FILE',
+    });
+  if (!hasCluster && !args.has('no-cluster'))
+    hostOf(io).note('there is no kubeconfig, so only the Project is examined');
+  if (local.diagnoses.length === 0) hostOf(io).note('there is no Project, so only the cluster is examined');
+  const diagnoses = [...local.diagnoses, ...(hasCluster ? await inCluster(args, name, local, io) : [])];
+  io.out(isJson ? doctorJson(diagnoses, io.now()) : doctorText(diagnoses, paintFor(mayColour(io))));
+  const { fail, warn, unknown } = countsOf(diagnoses);
+  const exit = unknown > 0 ? 5 : fail > 0 || (isStrict && warn > 0) ? 1 : 0;
+  return local.exit !== undefined && local.exit > exit ? local.exit : exit;
+}
+
+function choice(args: Args, flag: string, known: readonly string[]): string | undefined {
+  const text = args.text(flag);
+  if (text === undefined || known.includes(text)) return text;
+  throw new UsageError(`--${flag} ${JSON.stringify(text)} is not known`, `use one of: ${known.join(', ')}`);
+}
+
+/** Whether the user has named a cluster, or kubectl would find one. */
+function hasKubeconfig(args: Args, { env }: Io): boolean {
+  if (['kubeconfig', 'context', 'configuration'].some((flag) => args.has(flag))) return true;
+  const home = env['HOME'] ?? env['USERPROFILE'];
+  return (
+    Boolean(env['KUBECONFIG'] || env['KUBERNETES_SERVICE_HOST']) ||
+    (home !== undefined && existsSync(join(home, '.kube', 'config')))
+  );
+}
+
+/** An error is printed with its places, and the cluster is still examined: a broken Project may be the reason for an outage. */
+async function examineFiles(args: Args, io: Io, hasCluster: boolean): Promise<Local> {
+  const days = args.text('days') ?? String(DEFAULT_DAYS);
+  if (!/^\d{1,4}$/.test(days))
+    throw new UsageError(
+      `--days ${JSON.stringify(days)} must be a number of days`,
+      `for example ${DEFAULT_DAYS}`,
+    );
+  const installation = findInstallation();
+  const cluster = args.text('cluster');
+  const limited = (found: Found | undefined): Found | undefined =>
+    found === undefined || (cluster === undefined && !hasCluster)
+      ? found
+      : { ...found, project: projectIn(cluster, found.project) };
+  let local: Local = { diagnoses: [] };
+  try {
+    const found = limited(findProject(args.text('project'), openYamlReader(installation.toolchain)));
+    if (found === undefined) return local;
+    local = {
+      project: found.project,
+      diagnoses: examineProject(found.project, { now: io.now(), days: Number(days) }),
+    };
+    const { judgeLoader } = await import('../../webhook/index.ts');
+    const settings = { ...judgeSettings(args, { installation, hasProject: true }, io), inCluster: limited };
+    const { parts } = await judgeLoader(settings, { ...hostOf(io), note: () => undefined })(
+      loadLock(memoryFile(stateOf(undefined, found))),
+    );
+    const loaded: Diagnosis = {
+      subject: 'policies',
+      result: 'ok',
+      message: 'the policies of all environments load',
+    };
+    return { ...local, parts, diagnoses: [...local.diagnoses, loaded] };
+  } catch (error) {
+    const subject = local.project === undefined ? 'project' : 'policies';
+    const hint = 'a server cannot load this either; standard error has the details';
+    const failed: Diagnosis = { subject, result: 'fail', message: messageOf(error), hint };
+    return { ...local, exit: reportError(error, io), diagnoses: [...local.diagnoses, failed] };
+  }
+}
+
+async function inCluster(
+  args: Args,
+  name: string,
+  { project, parts }: Local,
+  io: Io,
+): Promise<readonly Diagnosis[]> {
+  const { examineCluster, openClusterApi } = await import('../../webhook/index.ts');
+  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
+  const api = await openClusterApi({
+    ...(kubeconfig === undefined ? {} : { kubeconfig }),
+    ...(context === undefined ? {} : { context }),
+    env: io.env,
+    isInteractive: io.inIsTerminal === true,
+    now: io.now,
+  });
+  try {
+    return await examineCluster({ api, name, project, parts, now: io.now() });
+  } finally {
+    api.close();
+  }
+}

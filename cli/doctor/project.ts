@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// Examines a Project: settings that would hurt in a cluster, and dates that change what is denied.
+import { endOfExemption } from '../../engine/context/exemptions.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import type { Enforce } from '../../engine/decide/enforcement.ts';
+import type { Diagnosis } from '../../webhook/index.ts';
+
+const DAY_MS = 86_400_000;
+
+/** Today, and how many days ahead a date is reported. */
+export interface Horizon {
+  readonly now: Date;
+  readonly days: number;
+}
+
+export const examineProject = (project: Project, horizon: Horizon): readonly Diagnosis[] => [
+  settingsOf(project),
+  ...exemptionsOf(project, horizon),
+  ...datesOf(project, horizon),
+];
+
+function settingsOf({ environments, unmapped }: Project): Diagnosis {
+  if (unmapped === 'deny' && !environments.some(({ clusterScoped }) => clusterScoped === true))
+    return {
+      subject: 'project',
+      result: 'warn',
+      message:
+        'no environment judges objects without a namespace, so the webhook denies every PersistentVolume and ClusterRole',
+      hint: 'set "clusterScoped: true" in one environment, or "unmapped: warn"',
+    };
+  const names = environments.map(({ name }) => name).join(', ') || 'none';
+  return {
+    subject: 'project',
+    result: 'ok',
+    message: `the Project is valid; environments: ${names}; unmapped: ${unmapped}`,
+  };
+}
+
+const isSoon = (timeMs: number, { now, days }: Horizon): boolean => timeMs - now.getTime() <= days * DAY_MS;
+
+function exemptionsOf({ exemptions = [] }: Project, horizon: Horizon): readonly Diagnosis[] {
+  const subject = 'exemptions';
+  const found = exemptions
+    .filter((one) => isSoon(endOfExemption(one), horizon))
+    .map((one): Diagnosis => {
+      const title = `the exemption ${JSON.stringify(one.reason)}`;
+      return endOfExemption(one) <= horizon.now.getTime()
+        ? {
+            subject,
+            result: 'warn',
+            message: `${title} ended on ${one.until}`,
+            hint: 'remove it from the Project, or move its "until"',
+          }
+        : {
+            subject,
+            result: 'warn',
+            message: `${title} ends on ${one.until}`,
+            hint: 'correct its objects before then, or move its "until"',
+          };
+    });
+  if (found.length > 0 || exemptions.length === 0) return found;
+  return [{ subject, result: 'ok', message: `no exemption ends within ${horizon.days} days` }];
+}
+
+/** Each enforcement of an environment, with the words for what it applies to. */
+function enforcementsIn({
+  name,
+  enforce,
+  packs = [],
+  rules = {},
+}: Environment): readonly (readonly [string, Enforce | undefined])[] {
+  const place = `environment ${JSON.stringify(name)}`;
+  return [
+    [place, enforce],
+    ...packs.map((pack) => [`pack ${JSON.stringify(pack.name)} in ${place}`, pack.enforce] as const),
+    ...Object.entries(rules).map(([code, one]) => [`rule ${JSON.stringify(code)} in ${place}`, one] as const),
+  ];
+}
+
+function datesOf({ environments }: Project, horizon: Horizon): readonly Diagnosis[] {
+  const subject = 'enforce';
+  const dates = environments.flatMap(enforcementsIn).flatMap(([title, enforce]) => {
+    const { warnFrom, denyFrom } = typeof enforce === 'object' ? enforce : {};
+    const stages = [
+      { title, mode: 'warn', day: warnFrom },
+      { title, mode: 'deny', day: denyFrom },
+    ].flatMap(({ day, ...stage }) => (day === undefined ? [] : [{ ...stage, day }]));
+    // An earlier stage no longer matters once a later one has begun.
+    const begun = stages.findLastIndex(({ day }) => Date.parse(day) <= horizon.now.getTime());
+    return stages.slice(Math.max(begun, 0));
+  });
+  return dates.map(({ title, mode, day }): Diagnosis => {
+    if (Date.parse(day) <= horizon.now.getTime())
+      return {
+        subject,
+        result: 'warn',
+        message: `${title} switched to ${mode} on ${day}`,
+        hint: `write ${mode} as its mode and remove the date, so that the Project says what holds`,
+      };
+    const message = `${title} switches to ${mode} on ${day}`;
+    if (!isSoon(Date.parse(day), horizon)) return { subject, result: 'ok', message };
+    return { subject, result: 'warn', message, hint: 'countersign rollout shows whom that affects' };
+  });
+}

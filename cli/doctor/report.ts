@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Prints the results of `doctor`.
+import type { Diagnosis } from '../../webhook/index.ts';
+import { jsonText } from '../escape/json.ts';
+import { oneLine } from '../escape/log.ts';
+import { DIM, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
+
+type Result = Diagnosis['result'];
+
+const COLOURS = { ok: GREEN, warn: YELLOW, fail: RED, unknown: RED } as const satisfies Record<
+  Result,
+  number
+>;
+const RESULT_WIDTH = 'unknown'.length;
+
+/** How many results of each sort there are. */
+export function countsOf(diagnoses: readonly Diagnosis[]): Readonly<Record<Result, number>> {
+  const count = (wanted: Result): number => diagnoses.filter(({ result }) => result === wanted).length;
+  return { ok: count('ok'), warn: count('warn'), fail: count('fail'), unknown: count('unknown') };
+}
+
+export const doctorJson = (diagnoses: readonly Diagnosis[], time: Date): string =>
+  `${jsonText({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Diagnosis', time: time.toISOString(), counts: countsOf(diagnoses), results: diagnoses }, 2)}\n`;
+
+export function doctorText(diagnoses: readonly Diagnosis[], paint: Paint): string {
+  const lines = diagnoses.flatMap(({ subject, result, message, hint }) => [
+    `${paint(COLOURS[result], result.padEnd(RESULT_WIDTH))} ${subject}: ${oneLine(message)}`,
+    ...(hint === undefined ? [] : [`${' '.repeat(RESULT_WIDTH)} ${paint(DIM, `hint: ${oneLine(hint)}`)}`]),
+  ]);
+  const { ok, warn, fail, unknown } = countsOf(diagnoses);
+  const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+  const summary = [
+    plural(fail, 'failure'),
+    plural(warn, 'warning'),
+    `${ok} ok`,
+    ...(unknown > 0 ? [`${unknown} not examined`] : []),
+  ];
+  return `${[...lines, summary.join(', ')].join('\n')}\n`;
+}
