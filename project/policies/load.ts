@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { digestSources } from '../../engine/policy/compile.ts';
 import {
   type CompileRequest,
   checkOnce,
@@ -18,7 +19,17 @@ type Compiled = Awaited<ReturnType<typeof compileCached>>;
 /** Compiles a policy or takes it from the cache. @throws {UsageError} if `--namespace` names a policy package */
 export function compile(wanted: CompileRequest, request: PolicyRequest, tools: Tools): Promise<Compiled> {
   refuseMistakenNamespace(request.objectNamespace, wanted);
-  return compileCached(wanted, tools.open, request.cache);
+  const { compiling } = request;
+  if (compiling === undefined) return compileCached(wanted, tools.open, request.cache);
+  const key = JSON.stringify([
+    wanted.name,
+    digestSources(wanted.sources),
+    wanted.namespaces,
+    wanted.codes ?? null,
+  ]);
+  const compiled = compiling.get(key) ?? compileCached(wanted, tools.open, request.cache);
+  compiling.set(key, compiled);
+  return compiled;
 }
 
 /** The values for loading a compiled policy. */

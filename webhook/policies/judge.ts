@@ -12,7 +12,7 @@ import type { Host, Teller } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
 import { gatherFor } from '../../project/people/standing.ts';
 import { type Prepared, prepare } from '../../project/policies/prepare.ts';
-import type { StatedPolicies } from '../../project/policies/request.ts';
+import type { PolicyRequest, StatedPolicies } from '../../project/policies/request.ts';
 import { type Found, findProject, PROJECT_FILE } from '../../project/project.ts';
 import { UsageError } from '../../project/usage.ts';
 import { type Checks, checksOf } from '../checking/environments.ts';
@@ -57,7 +57,16 @@ export function judgeLoader(
     const notes: string[] = [];
     const warnings = new Set<string>();
     const bundles = { ...settings.bundles(found), memory };
-    const loaded = await loadJudge({ settings, notes, warnings, reader, found, bundles, now });
+    const loaded = await loadJudge({
+      settings,
+      notes,
+      warnings,
+      reader,
+      found,
+      bundles,
+      now,
+      compiling: new Map(),
+    });
     for (const warning of warnings) warn(warning);
     for (const text of notes) note(text);
     return loaded;
@@ -73,6 +82,7 @@ interface Load {
   /** Likely mistakes, each once for all environments. */
   readonly warnings: Set<string>;
   readonly bundles: BundleSettings;
+  readonly compiling: NonNullable<PolicyRequest['compiling']>;
   readonly found: Found | undefined;
   readonly now: () => Date;
 }
@@ -212,6 +222,7 @@ async function rulesFor(load: Load, of: { project?: Project; environment?: strin
       ...load.settings.policies(load.reader),
       onlyWarns: load.settings.onlyWarns === true,
       bundles: load.bundles,
+      compiling: load.compiling,
       builtins: load.settings.builtins,
     },
     load.settings.installation,
