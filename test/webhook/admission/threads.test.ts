@@ -109,6 +109,8 @@ describe('judging threads', () => {
     expect(rest).toEqual({
       review: {
         uid: 'u-1',
+        username: 'alice',
+        version: 'v1',
         operation: 'CREATE',
         group: '',
         kind: 'Pod',

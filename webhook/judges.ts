@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts of a server that hold its policies, and the order in which new policies reach them.
+import type { Keeper } from '../attest/inputs/index.ts';
+import type { JudgeParts } from '../engine/review/packed.ts';
+import { openDirectJudge } from './admission/direct.ts';
+import type { Admission } from './admission/handler.ts';
+import { openThreads } from './admission/threads.ts';
+import { openAudit } from './audit/index.ts';
+import { openChecking } from './checking/index.ts';
+import { openChecks } from './checking/service.ts';
+import { openClaims } from './claims/claims.ts';
+import { openPrepared } from './claims/prepared.ts';
+import { openProving } from './claims/proving.ts';
+import { openReaders } from './connections/readers.ts';
+import type { Gauges } from './gauges.ts';
+import { openServingInventory } from './inventory/index.ts';
+import { openLineages } from './lineage/index.ts';
+import { openPlacing } from './placing/index.ts';
+import type { Loading } from './policies/serving.ts';
+import { keepPolicies } from './recording/kept.ts';
+import type { WebhookSettings } from './settings.ts';
+
+/** What the judges share with the rest of the server. */
+export interface JudgesFrame {
+  readonly keeper: Keeper;
+  readonly gauges: Gauges;
+  /** Called when new policies are in use everywhere. */
+  readonly onUse: (parts: JudgeParts) => void;
+}
+
+/** Opens the threads and watches that judging needs. They have no policies until `use` is called. */
+export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }: JudgesFrame) {
+  const { connection } = settings;
+  const { toolchain, version, opa } = settings.judge.installation;
+  const [{ log }, { now }, engine] = [settings.reports, settings.system, { version, opa }];
+  const threads = openThreads({ count: settings.threads, toolchain, engine });
+  const direct = openDirectJudge(engine);
+  const readers = settings.readers ? openReaders(settings.readers, engine) : undefined;
+  const checks = openChecks(settings.ledger, openChecking({ toolchain, engine }));
+  const proving = openProving(now);
+  const prepared = openPrepared(proving, () => performance.now());
+  const claims = openClaims(prepared, now);
+  const placing = openPlacing(connection, log);
+  const lineages = connection && openLineages(connection.api, log);
+  const inventory = openServingInventory({ api: connection?.api, gauges, log, now });
+  const audit =
+    settings.audit &&
+    connection &&
+    openAudit(settings.audit, { connection, toolchain, prepared, placing, gauges, log, now });
+  gauges.publish('watch_age_seconds', () =>
+    [...placing.ages(), ...(lineages?.ages() ?? [])].map(([name, ms]) => [name, ms / 1000]),
+  );
+
+  const useWhole: Loading['use'] = async (parts, asked, sets) => {
+    const mapped = 'project' in parts ? parts.project : undefined;
+    placing.refuseUnreachable(mapped);
+    await keepPolicies(parts, { keeper, time: now().toISOString() });
+    await threads.use(parts);
+    placing.use(mapped);
+    claims.use(asked);
+    checks.use(sets);
+    audit?.use(parts, asked);
+    readers?.use(parts);
+    // If this fails, the threads judge everything, with the trust settings that belong to their policies.
+    direct.use(parts);
+    onUse(parts);
+  };
+  const use: Loading['use'] = (parts, asked, sets) =>
+    inventory.use(parts, (whole) => useWhole(whole, asked, sets));
+
+  const admission: Pick<Admission, 'judge' | 'claims' | 'place' | 'lineage'> = {
+    judge: async (body, facts, isWanted) =>
+      (await direct.judge(body, facts)) ?? threads.judge(body, facts, isWanted),
+    claims: claims.about,
+    place: placing.placeBody,
+    ...(lineages === undefined ? {} : { lineage: lineages.of }),
+  };
+  /** Judges a body in this thread and in a judging thread, so that both become fast. */
+  const warm: Admission['judge'] = async (body, facts, isWanted) => {
+    await direct.judge(body, facts);
+    return threads.judge(body, facts, isWanted);
+  };
+  const close = (): Promise<unknown> =>
+    Promise.all([
+      inventory.stop(),
+      ...[threads, proving, checks, placing, lineages].map((part) => part?.close()),
+    ]);
+  return { use, admission, warm, checks, readers, audit, close, notReady: () => threads.notReady() };
+}
