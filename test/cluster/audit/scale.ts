@@ -4,7 +4,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Access, field, must } from '../api.ts';
+import { type ClusterApi, openClusterApi } from '../../../webhook/cluster/api.ts';
+import { field } from '../api.ts';
 import { buildCluster } from '../build.ts';
 import { startControlPlane } from '../control-plane.ts';
 import { stopAllAtExit, waitFor } from '../process.ts';
@@ -17,16 +18,20 @@ const NAMESPACES = Math.ceil(Number(process.argv[2] ?? 10_000) / 100);
 /** Breaks eight rules of the pack `baseline`. */
 const CARELESS = { containers: [{ name: 'app', image: 'docker.io/app:latest' }] };
 
+/** The client of the product keeps its connections, which makes filling the cluster several times as fast. */
+const post = async (api: ClusterApi, path: string, body: object): Promise<unknown> =>
+  (await api.ask({ method: 'POST', path, body, withinMs: 60_000 })).value;
+
 /** Creates a Deployment with its ReplicaSet and five pods, a Service, a ConfigMap and a ServiceAccount. */
 async function createApplication(
-  admin: Access,
+  api: ClusterApi,
   namespace: string,
   name: string,
   spec: object,
 ): Promise<void> {
   const labels = { app: name };
   const create = (base: string, resource: string, object: object): Promise<unknown> =>
-    must(admin, 'POST', `${base}/namespaces/${namespace}/${resource}`, { metadata: { name }, ...object });
+    post(api, `${base}/namespaces/${namespace}/${resource}`, { metadata: { name }, ...object });
   const ownedBy = (owner: unknown, kind: string, own = name): object => ({
     name: own,
     labels,
@@ -54,12 +59,12 @@ async function createApplication(
   ]);
 }
 
-async function fill(admin: Access): Promise<void> {
-  await must(admin, 'POST', '/api/v1/namespaces', { metadata: { name: 'countersign' } });
+async function fill(api: ClusterApi): Promise<void> {
+  await post(api, '/api/v1/namespaces', { metadata: { name: 'countersign' } });
   for (let team = 0; team < NAMESPACES; team++) {
-    await must(admin, 'POST', '/api/v1/namespaces', { metadata: { name: `team-${team}` } });
+    await post(api, '/api/v1/namespaces', { metadata: { name: `team-${team}` } });
     for (let app = 0; app < 10; app++)
-      await createApplication(admin, `team-${team}`, `app-${app}`, app % 2 === 0 ? CARELESS : podSpec());
+      await createApplication(api, `team-${team}`, `app-${app}`, app % 2 === 0 ? CARELESS : podSpec());
   }
 }
 
@@ -74,7 +79,13 @@ const plane = await startControlPlane(await buildCluster(), join(directory, 'con
 try {
   const admin = plane.access;
   await installReportApis(admin);
-  await fill(admin);
+  const api = await openClusterApi({
+    kubeconfig: admin.kubeconfig,
+    env: {},
+    isInteractive: false,
+    now: () => new Date(),
+  });
+  await fill(api).finally(api.close);
   const environment = `{name: live, tier: production, namespaces: ["team-*"], clusterScoped: true, packs: ${PACKS}}`;
   writeFileSync(
     join(directory, 'countersign.yaml'),

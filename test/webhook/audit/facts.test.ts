@@ -7,7 +7,7 @@ import { FACTS, projectOf } from '../../engine/judge.ts';
 
 const project = projectOf({ environments: [{ name: 'system', tier: 'other', namespaces: ['kube-system'] }] });
 const ASKED: AskedClaims = {
-  parts: { access: { plainHttp: [], privateHosts: [] }, signers: [] },
+  parts: { access: { plainHttp: false, privateHosts: [] }, signers: [] },
   registries: ['r.example'],
   isLive: false,
   trustDigest: 'trust',
