@@ -49,6 +49,6 @@ export async function storedGood(
     kept.filter(({ verdict }) => verdict === 'allow').flatMap(({ objects }) => objects),
   );
   const stored = await list(cluster.access, `${inShop('configmaps')}?labelSelector=good`);
-  const ids = stored.map((object) => `core/ConfigMap/shop/${field(object, 'metadata', 'name')}`);
+  const ids = stored.map((object) => `/ConfigMap/shop/${field(object, 'metadata', 'name')}`);
   return { count: ids.length, unrecorded: ids.filter((id) => !recorded.has(id)) };
 }

@@ -5,6 +5,7 @@ import { type ApiAnswer, call } from '../cluster/api.ts';
 import type { WholeCluster } from '../cluster/whole.ts';
 import { FORBIDDEN } from './forbidden.ts';
 import { LANES } from './goals.ts';
+import { kubeletReminder } from './kubelets.ts';
 import { inShop } from './objects.ts';
 import type { Progress } from './progress.ts';
 
@@ -46,6 +47,7 @@ export function startLoad(cluster: WholeCluster, progress: Progress): Load {
       metadata: { name, labels: { good: 'true' } },
       data: { colour: 'green' },
     });
+  const remind = kubeletReminder(cluster.access);
   const loops = [
     ...Array.from({ length: GOOD_WRITERS }, async (_, writer) => {
       await sleep((writer * 1000) / GOOD_WRITERS);
@@ -58,9 +60,13 @@ export function startLoad(cluster: WholeCluster, progress: Progress): Load {
       repeat(4000, (turn) => progress.pursue(name, goal(alice, turn))),
     ),
   ];
+  // The reminders go on until the last goal is reached. One that fails is repeated in the next turn.
+  let turns = 0;
+  const reminding = setInterval(() => void remind(++turns).catch(() => undefined), 3000);
   const stop = async (): Promise<void> => {
     isRunning = false;
     await Promise.all(loops);
+    clearInterval(reminding);
   };
   return { answers, stop };
 }

@@ -64,7 +64,7 @@ async function plantLoss(world: World): Promise<undefined> {
     `create configmaps ${lost?.name}: ${lost?.decision}`,
   ]);
   expectSame('ConfigMaps without a record', (await storedGood(world, others)).unrecorded, [
-    `core/ConfigMap/shop/${lost?.name}`,
+    `/ConfigMap/shop/${lost?.name}`,
   ]);
   const database = await openDatabase(world.postgres.url, 1);
   await database.ask({ text: 'ALTER TABLE countersign.records DISABLE TRIGGER append_only' });

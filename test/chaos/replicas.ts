@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, globSync, mkdirSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { field } from '../cluster/api.ts';
 import { type Running, start } from '../cluster/process.ts';
 import { LAUNCHER } from '../cluster/serve.ts';
 import { type Relay, startRelay } from './relay.ts';
@@ -72,6 +73,20 @@ export async function startReplica({
   );
   const stateFile = (file: string): string => `/proc/${victim.pid()}/cwd/state/${file}`;
   return { ...victim, database, stateFile, fillDisk: () => fill(stateFile('ballast')) };
+}
+
+/** The ids of the decisions for which a replica logged that it could not read the owner from the API server. */
+export function decisionsWithoutOwner(directory: string): ReadonlySet<unknown> {
+  const events = globSync(join(directory, 'replica-*.log'))
+    .flatMap((log) => readFileSync(log, 'utf8').split('\n'))
+    .filter((line) => line.startsWith('{') && line.endsWith('}'))
+    .map((line): unknown => JSON.parse(line));
+  const requests = new Set(
+    events.filter((one) => field(one, 'about') === 'owner').map((one) => field(one, 'uid')),
+  );
+  return new Set(
+    events.filter((one) => requests.has(field(one, 'uid'))).map((one) => field(one, 'decision')),
+  );
 }
 
 function fill(file: string): () => void {

@@ -59,10 +59,14 @@ async function playRounds(
       ),
     );
     const ended = performance.now();
-    await Promise.all([progress.settle(), waitForReplicas(world)]);
+    const since = (): string => ((performance.now() - ended) / 1000).toFixed(1);
+    const [reached, ready] = await Promise.all([
+      progress.settle().then(since),
+      waitForReplicas(world).then(since),
+    ]);
     const good = load.answers.slice(before).filter(({ sort }) => sort === 'good');
     const failed = good.filter(({ status }) => status !== 201).length;
-    const recovery = `recovered in ${((performance.now() - ended) / 1000).toFixed(1)} s, ${failed} of ${good.length} good writes failed`;
+    const recovery = `then replicas ready in ${ready} s, goals reached in ${reached} s; ${failed} of ${good.length} good writes failed`;
     print(`# round ${round}: ${faults.map(describeFault).join(' and ')}; ${recovery}`);
   }
 }

@@ -7,11 +7,12 @@ import { LANES } from './goals.ts';
 import { allowedAdmissions, exportRecords, lostRecords, records, storedGood } from './ledger.ts';
 import type { Answered } from './load.ts';
 import { STUCK_SECONDS, stuckGoals, type Wait } from './progress.ts';
+import { decisionsWithoutOwner } from './replicas.ts';
 import type { World } from './world.ts';
 
 /** Checks that nothing forbidden was allowed, and that nothing good was denied. */
 export async function checkAllows(
-  { cluster }: World,
+  { cluster, directory }: World,
   tally: Tally,
   answers: readonly Answered[],
 ): Promise<void> {
@@ -31,13 +32,14 @@ export async function checkAllows(
       return undefined;
     },
   );
-  await tally.check('no rule denied a good write, or a write of a controller', async () => {
+  await tally.check('no rule denied a good write, unless its owner could not be read', async () => {
     const denied = readAuditLog(cluster.auditLog).filter(
       ({ user, verdict, isDryRun }) => verdict === 'deny' && user !== 'mallory' && !isDryRun,
     );
-    expectSame('denied', denied.slice(0, 5), []);
+    const excused = decisionsWithoutOwner(directory);
+    expectSame('denied', denied.filter(({ decision }) => !excused.has(decision)).slice(0, 5), []);
     const good = answers.filter(({ sort }) => sort === 'good');
-    return `${good.filter(({ status }) => status === 201).length} of ${good.length} good writes were stored`;
+    return `${good.filter(({ status }) => status === 201).length} of ${good.length} good writes were stored; ${denied.length} denials without the owner`;
   });
 }
 
@@ -57,8 +59,8 @@ export async function checkRecords(world: World, tally: Tally): Promise<void> {
     async () => {
       const kept = await exportRecords(world);
       const { count, unrecorded } = await storedGood(world, kept);
-      expectSame('admissions without a record', lostRecords(events, kept), []);
-      expectSame('ConfigMaps without a record', unrecorded, []);
+      expectSame('admissions without a record', lostRecords(events, kept).slice(0, 20), []);
+      expectSame('ConfigMaps without a record', unrecorded.slice(0, 20), []);
       expectSame('different ids of records', new Set(kept.map(({ id }) => id)).size, kept.length);
       const allowed = allowedAdmissions(events).length;
       if (allowed === 0 || count === 0) throw new Error('nothing was allowed');

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync, renameSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -17,7 +17,7 @@ export interface Running {
   readonly stop: (signal: NodeJS.Signals, patienceMs?: number) => Promise<number | string>;
   /** Sends `signal` to the whole group and returns at once, for example SIGSTOP and SIGCONT. */
   readonly signal: (signal: NodeJS.Signals) => void;
-  /** Starts the same program again after it has ended. The new run replaces the log. */
+  /** Starts the same program again after it has ended. The log of the old run is kept as `NAME.PID.log`. */
   readonly again: () => Running;
 }
 
@@ -54,7 +54,10 @@ export function start(o: {
     ended: () => ended,
     stop: (signal, patienceMs = 15_000) => stop(child, exited, { signal, patienceMs }),
     signal: (signal) => signalGroup(child, signal),
-    again: () => start(o),
+    again: () => {
+      renameSync(o.log, o.log.replace(/(\.log)?$/, `.${child.pid}.log`));
+      return start(o);
+    },
   };
 }
 
