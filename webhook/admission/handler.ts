@@ -19,7 +19,7 @@ export interface Admission {
   readonly claims?: (body: Buffer, placement?: Placement) => Promise<ProvedFacts | undefined>;
   /** Asks the cluster for the environment of a body's namespace. Resolves with undefined if the name of the namespace decides. */
   readonly place?: (body: Buffer) => Promise<Placement | undefined>;
-  /** Reads the owner of an object that a controller creates. Resolves with undefined if it cannot be read, and the first judgement stands. */
+  /** Reads the owner of an object that a controller creates. Resolves with undefined if there is none, and the first judgement stands. */
   readonly lineage?: (review: Reviewed, type: string) => Promise<Lineage | undefined>;
   /** Signs a statement, appends it to the ledger and stores the evaluated input. Resolves when all of it is durable. */
   readonly record: (statement: string, kept: Judged['kept']) => Promise<{ readonly recordId: string }>;
@@ -90,7 +90,9 @@ export async function answerBody(
     ended('judge');
     judging = judged.judging;
     if (judged.madeByController !== undefined && admission.lineage !== undefined) {
-      const lineage = await admission.lineage(judged.review, judged.madeByController);
+      const lineage = await admission
+        .lineage(judged.review, judged.madeByController)
+        .catch(unlessAllowed(judged));
       if (lineage !== undefined) judged = await admission.judge(body, { ...facts, lineage }, isWanted);
       ended('owner');
     }
@@ -105,6 +107,14 @@ export async function answerBody(
     return { ...failed(error, judged?.review ?? parseReview(body)), phases, judging };
   }
 }
+
+/** If the owner cannot be read, a denial would blame a rule for a failure of the cluster. An allow did not need the owner, so it stands. */
+const unlessAllowed =
+  ({ answer }: Judged) =>
+  (error: unknown): undefined => {
+    if (!answer.allowed) throw error;
+    return undefined;
+  };
 
 /** The facts that must be fetched before a body is judged. Undefined if it needs none. */
 async function knownAbout(

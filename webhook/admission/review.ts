@@ -101,7 +101,7 @@ function reviewOf(request: JsonObject, body: Buffer, spans: readonly Member[]): 
     ...(subResource ? { subResource } : {}),
     ...(namespace ? { namespace } : {}),
     ...(username ? { username } : {}),
-    ...(version === undefined ? {} : { version }),
+    ...(version && { version }),
     ...(objectUid === undefined ? {} : { objectUid }),
     ...(owner === undefined ? {} : { owner }),
     change: {

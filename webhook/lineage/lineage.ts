@@ -4,13 +4,14 @@ import { textAt } from '../../attest/members.ts';
 import { type Lineage, OWNER_KINDS } from '../../engine/cluster/index.ts';
 import type { Reviewed } from '../admission/judging.ts';
 import { type ClusterApi, openWatch, type Watch } from '../cluster/index.ts';
-import { failureEvent, type Log } from '../log.ts';
+import { failureEvent, failureOf, type Log } from '../log.ts';
 import { openPredecessors, type Stored, storedText } from './predecessors.ts';
 
 /** Finds the lineage of objects that controllers create. */
 export interface Lineages {
   /**
-   * Resolves with undefined if the owner is gone or cannot be read. The object is then judged in full.
+   * Resolves with undefined if the owner is gone, or if the server may not read it. The object is then judged in full.
+   * Rejects with {WebhookError} CLUSTER_* if the API server does not answer.
    * @param type `apiVersion/kind` of the new object
    */
   of(review: Pick<Reviewed, 'uid' | 'namespace' | 'owner'>, type: string): Promise<Lineage | undefined>;
@@ -61,7 +62,8 @@ export function openLineages(api: ClusterApi, log: Log): Lineages {
         return { owner: storedText(stored), ...(predecessor === undefined ? {} : { predecessor }) };
       } catch (error) {
         log(failureEvent(error, { about: 'owner', uid }));
-        return undefined;
+        if (failureOf(error).code === 'CLUSTER_REFUSED') return undefined;
+        throw error;
       }
     },
     ages: () => watches.map(({ name, watch }) => [name, watch.ageMs()]),

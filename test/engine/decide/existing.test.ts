@@ -91,6 +91,17 @@ describe('a finding of an update', () => {
     expect(pathsOf(keptByUpdate(now, before))).toEqual(['/spec/volumes/0/hostPath']);
   });
 
+  it('does not count a mere warning of the previous version', () => {
+    const before = said(pod({}), ['/spec']);
+    const warned = {
+      ...before,
+      findings: before.findings.map((one) => ({ ...one, result: 'warn' as const })),
+    };
+    expect(pathsOf(keptByUpdate(before, warned))).toEqual([]);
+    expect(pathsOf(keptByUpdate(before, said(pod({}), [undefined])))).toEqual([]);
+    expect(pathsOf(keptByUpdate(said(pod({}), [undefined]), before))).toEqual([]);
+  });
+
   it('is new with another message, another path, or as a second one of its kind', () => {
     const object = pod({ ports: [80, 80] });
     const before = said(object, ['/spec/ports/0'], [undefined, 'whole']);

@@ -84,14 +84,22 @@ describe('an object that a controller makes', () => {
   const lineage = { owner: '{}' };
 
   /** Answers with a judge that objects until it gets a lineage. Returns the facts of each judgement, and the verdict. */
-  async function judged(part: Partial<Admission>): Promise<readonly unknown[]> {
+  async function judged(
+    part: Partial<Admission>,
+    first: 'allow' | 'deny' = 'deny',
+  ): Promise<readonly unknown[]> {
     const seen: unknown[] = [];
     const allowing = judgingBy({ review: () => judgementOf() });
     const judge: Admission['judge'] = async (bytes, facts, isWanted) => {
       const { time: _time, id: _id, ...known } = facts;
       seen.push(known);
       const allowed = await allowing(bytes, facts, isWanted);
-      return facts.lineage ? allowed : { ...allowed, verdict: 'deny', madeByController: 'v1/Pod' };
+      const objection = {
+        verdict: first,
+        answer: { allowed: first === 'allow' },
+        madeByController: 'v1/Pod',
+      };
+      return facts.lineage || !isWanted() ? allowed : { ...allowed, ...objection };
     };
     const { outcome } = await answer([], { judge, ...part });
     return [...seen, outcome.verdict];
@@ -106,9 +114,16 @@ describe('an object that a controller makes', () => {
     ]);
   });
 
-  it('stays denied if its owner cannot be read, or if the server has no way to its cluster', async () => {
+  it('stays denied if its owner is gone, or if the server has no way to its cluster', async () => {
     expect(await judged({ lineage: async () => undefined })).toEqual([{}, 'deny']);
     expect(await judged({})).toEqual([{}, 'deny']);
+  });
+
+  it('gets no answer if its owner cannot be read, unless the rules only warned', async () => {
+    const failing = (): Promise<never> =>
+      Promise.reject(new WebhookError('CLUSTER_UNAVAILABLE', 'no answer'));
+    expect(await judged({ lineage: failing })).toEqual([{}, 'error']);
+    expect(await judged({ lineage: failing }, 'allow')).toEqual([{}, 'allow']);
   });
 
   it('is refused if its environment cannot be found', async () => {
