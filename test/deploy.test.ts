@@ -1,86 +1,127 @@
 // SPDX-License-Identifier: Apache-2.0
-// The plain manifests: our own rules allow them, and what they name is what the program takes.
+// The Helm chart, rendered by our own renderer, and the plain manifests that are made from it. The cluster suite installs both.
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { afterAll, describe, expect, it } from '@jest/globals';
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
 import { parseVerb } from '../cli/args.ts';
 import { serve } from '../cli/serve/serve.ts';
-import { readDocuments } from '../engine/manifest/index.ts';
-import { openYamlReader } from '../engine/toolchain/yaml.ts';
+import { openChartRenderer, plainManifests, renderChart } from '../scripts/manifests.ts';
+import { JUDGED } from '../webhook/manifest.ts';
 import { countersign } from './cli/world.ts';
+import { type ChartObject, objectOf, objectsOf, podOf, rightsOf } from './deploy/objects.ts';
 
-const FILE = 'deploy/countersign.yaml';
-const folder = mkdtempSync(join(tmpdir(), 'countersign-deploy-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const textOf = (file: string): string => readFileSync(file, 'utf8');
+const EVERYTHING = textOf('test/deploy/everything.yaml');
+const IMAGE = 'image: {repository: registry.example/countersign, tag: "1"}';
+const PLAIN = ['deploy/countersign.yaml', 'deploy/countersign-postgres.yaml'];
 
-const documents = readDocuments(
-  [{ name: FILE, bytes: readFileSync(FILE) }],
-  openYamlReader(resolve('engine/toolchain/built')),
-);
-/** The value at these steps in the object of a kind, untyped as it is. */
-function at(kind: string, ...steps: readonly (string | number)[]): unknown {
-  const value: unknown = documents.find((document) => document.id?.kind === kind)?.value;
-  return steps.reduce<unknown>((inner, step) => Reflect.get(Object(inner), step), value);
-}
-const CONTAINER = ['spec', 'template', 'spec', 'containers', 0] as const;
+const renderer = openChartRenderer();
+afterAll(() => renderer.close());
+let everything = '';
+let least: readonly ChartObject[] = [];
+beforeAll(async () => {
+  everything = await renderChart(renderer, [EVERYTHING]);
+  least = objectsOf(await renderChart(renderer, [IMAGE, 'name: gate\naudit: {everySeconds: 0}'], 'policy'));
+});
 
 describe('the plain manifests', () => {
-  it('are allowed by every rule of the pack baseline, with the parameters that they bring', async () => {
-    const parameters = join(folder, 'parameters.yaml');
-    writeFileSync(parameters, String(at('ConfigMap', 'data', 'parameters.yaml')));
-    const { exit, out } = await countersign(['check', FILE, '--parameters', parameters]);
-    expect({ exit, out }).toEqual({
-      exit: 0,
-      out: 'allowed: 0 failures, 0 warnings in 5 objects, 15 rules\n',
+  it('are what the chart renders (run node scripts/manifests.ts after a change)', async () => {
+    const made = await plainManifests(renderer);
+    expect(Object.fromEntries(Object.keys(made).map((file) => [file, textOf(file)]))).toEqual(made);
+  });
+
+  it('deny with one replica, as those of the released version do', () => {
+    const warns = PLAIN.map((file) => podOf(objectsOf(textOf(file))).args.includes('--warn'));
+    expect(warns).toEqual([false, true]);
+  });
+});
+
+describe('the chart', () => {
+  it('renders only objects that the default pack allows', async () => {
+    const { exit, out } = await countersign(['check', '-'], { input: everything });
+    expect({ exit, out }).toEqual({ exit: 0, out: 'allowed: 0 failures, 0 warnings in 18 objects, 14 rules\n' });
+  });
+
+  it('starts the server with flags that it has', () => {
+    const all = [everything, ...PLAIN.map(textOf)].map((text) => podOf(objectsOf(text)).args);
+    expect(all.map(([verb, ...argv]) => [verb, parseVerb(serve, argv).positionals])).toEqual(
+      all.map(() => ['serve', []]),
+    );
+  });
+
+  it('only warns by default, and follows the name and the namespace of the release', () => {
+    expect(podOf(least).args).toEqual([
+      'serve',
+      '--listen=0.0.0.0:8443',
+      '--state=/state',
+      '--in-cluster',
+      '--namespace=policy',
+      '--register',
+      '--configuration=gate',
+      '--service=gate',
+      '--parameters=/etc/countersign/parameters.yaml',
+      '--refresh=60',
+      '--warn',
+    ]);
+    expect(least.map(({ kind, metadata }) => [kind, metadata.namespace, metadata.name].join(' '))).toEqual([
+      'PriorityClass  gate',
+      'NetworkPolicy policy gate',
+      'PodDisruptionBudget policy gate',
+      'ServiceAccount policy gate',
+      'ConfigMap policy gate-parameters',
+      'ClusterRole  gate',
+      'ClusterRoleBinding  gate',
+      'Service policy gate',
+      'StatefulSet policy gate',
+      'ValidatingWebhookConfiguration  gate',
+    ]);
+  });
+
+  it('lets the audit list exactly the kinds that the webhook judges', () => {
+    const { rules = [] } = objectOf(objectsOf(everything), 'ClusterRole');
+    const listed = rules
+      .filter(({ verbs }) => verbs.join() === 'list')
+      .flatMap(({ apiGroups, resources }) => resources.map((resource) => `${apiGroups}/${resource}`));
+    expect(listed.sort()).toEqual(JUDGED.map(({ group, resource }) => `${group}/${resource}`).sort());
+  });
+
+  it('grants no right of a feature that is off, and no Secret but its own', () => {
+    const resources = new Set(rightsOf(least).map(({ resource }) => resource));
+    expect([...resources].sort().join(' ')).toBe(
+      'cronjobs daemonsets deployments events jobs pods replicasets replicationcontrollers statefulsets validatingwebhookconfigurations',
+    );
+    const secrets = rightsOf(objectsOf(everything)).filter(({ resource }) => resource === 'secrets');
+    expect(new Set(secrets.map(({ namespace, name }) => `${namespace}/${name}`))).toEqual(
+      new Set(['countersign/countersign-keys']),
+    );
+  });
+
+  it('keeps each byte of the Project and its files', () => {
+    const { project, files } = parse(EVERYTHING);
+    const found = objectsOf(everything).find(({ metadata }) => metadata.name === 'countersign-project');
+    expect(found?.data).toEqual({
+      'countersign.yaml': project,
+      'policies__names.rego': files['policies/names.rego'],
     });
   });
 
-  it('are denied if they are weakened', async () => {
-    const parameters = join(folder, 'parameters.yaml');
-    const loose = readFileSync(FILE, 'utf8')
-      .replace('runAsNonRoot: true', 'runAsNonRoot: false')
-      .replace('readOnlyRootFilesystem: true', 'readOnlyRootFilesystem: false')
-      .replace('registry.example/countersign', 'elsewhere.example/countersign');
-    const { exit, out } = await countersign(['check', '-', '--parameters', parameters, '--format', 'json'], {
-      input: loose,
-    });
-    const rules: readonly string[] = JSON.parse(out).findings.map(
-      (finding: { rule: string }) => finding.rule,
-    );
-    expect(exit).toBe(1);
-    expect(new Set(rules)).toEqual(new Set(['pod.run-as-non-root', 'pod.read-only-root', 'images.registry']));
+  it('passes the password from its Secret, and the variables of OpenTelemetry as text', () => {
+    expect(podOf(objectsOf(everything)).env.slice(3)).toEqual([
+      { name: 'PGPASSWORD', valueFrom: { secretKeyRef: { name: 'countersign-postgres', key: 'password' } } },
+      { name: 'OTEL_SERVICE_NAME', value: 'admission' },
+      { name: 'OTEL_TRACES_SAMPLER_ARG', value: '0.5' },
+    ]);
   });
 
-  it('start the server with flags that it has', () => {
-    const given: unknown = at('StatefulSet', ...CONTAINER, 'args');
-    if (!Array.isArray(given)) throw new Error('no args');
-    const [verb, ...argv] = given.map(String);
-    expect(verb).toBe('serve');
-    const args = parseVerb(serve, argv);
-    expect([args.text('listen'), args.text('state'), args.positionals]).toEqual([
-      '0.0.0.0:8443',
-      '/state',
-      [],
-    ]);
-    expect(at('StatefulSet', ...CONTAINER, 'ports', 0, 'containerPort')).toBe(8443);
-    const mounts: unknown = at('StatefulSet', ...CONTAINER, 'volumeMounts');
-    expect(mounts).toEqual([
-      { name: 'state', mountPath: '/state' },
-      { name: 'parameters', mountPath: '/etc/countersign', readOnly: true },
-    ]);
-    expect(args.text('parameters')).toBe('/etc/countersign/parameters.yaml');
-  });
-
-  it('contain the service that the printed configuration names', async () => {
-    const { exit, out } = await countersign(['serve', '--print-manifest', '--state', join(folder, 'state')]);
-    expect(exit).toBe(0);
-    expect(out).toContain(
-      `name: ${JSON.stringify(at('Service', 'metadata', 'name'))}\n        namespace: ${JSON.stringify(at('Service', 'metadata', 'namespace'))}\n        port: ${at('Service', 'spec', 'ports', 0, 'port')}\n`,
-    );
-    expect(at('Service', 'spec', 'selector')).toEqual(
-      at('StatefulSet', 'spec', 'template', 'metadata', 'labels'),
-    );
+  it('has the version of the package, and a schema and a row in the manual for each value', () => {
+    const { version } = JSON.parse(textOf('package.json'));
+    expect(parse(textOf('deploy/helm/countersign/Chart.yaml'))).toMatchObject({ version, appVersion: version });
+    const values = Object.keys(parse(textOf('deploy/helm/countersign/values.yaml')));
+    const { properties } = JSON.parse(textOf('deploy/helm/countersign/values.schema.json'));
+    // A parent chart sets these two.
+    expect(Object.keys(properties)).toEqual([...values, 'global', 'enabled']);
+    const manual = textOf('deploy/README.md');
+    expect(values.filter((value) => !new RegExp(`\`${value}[\`.]`).test(manual))).toEqual([]);
   });
 });

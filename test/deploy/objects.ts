@@ -103,3 +103,24 @@ export function writeLinked(folder: string, files: Readonly<Record<string, strin
   for (const name of readdirSync(hidden).filter((one) => !present.includes(one)))
     symlinkSync(join('..data', name), join(folder, name));
 }
+
+/** One verb on one resource. Without `namespace` it holds in the whole cluster, and without `name` for every object. */
+export interface Right {
+  readonly verb: string;
+  readonly group: string;
+  readonly resource: string;
+  readonly namespace: string | undefined;
+  readonly name: string | undefined;
+}
+
+/** Each single right that the roles among the objects grant. */
+export function rightsOf(objects: readonly ChartObject[]): Right[] {
+  const rights: Right[] = [];
+  for (const { metadata, rules = [] } of objects)
+    for (const { apiGroups, resources, verbs, resourceNames = [undefined] } of rules)
+      for (const group of apiGroups)
+        for (const resource of resources)
+          for (const name of resourceNames)
+            rights.push(...verbs.map((verb) => ({ verb, group, resource, namespace: metadata.namespace, name })));
+  return rights;
+}

@@ -1,0 +1,71 @@
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  {{- include "countersign.clusterMetadata" . | nindent 2 }}
+rules:
+  # The server keeps its own configuration current.
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [validatingwebhookconfigurations]
+    resourceNames: [{{ .Values.name | quote }}]
+    verbs: [get, list, watch, update]
+  # The owner of an object proves that the object existed before a rule.
+  - apiGroups: [apps]
+    resources: [deployments, replicasets, statefulsets, daemonsets]
+    verbs: [get]
+  - apiGroups: [batch]
+    resources: [jobs, cronjobs]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [replicationcontrollers]
+    verbs: [get]
+  # The server watches the objects that controllers make and replace.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+  - apiGroups: [apps]
+    resources: [replicasets]
+    verbs: [list, watch]
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [list, watch]
+  # Events report denials that only a controller sees, and trouble of the server.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create, patch]
+  {{- if (include "countersign.projectReads" . | fromYaml).namespaces }}
+  # The Project selects namespaces by their labels.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get, list, watch]
+  {{- end }}
+  {{- range .Values.inventory.resources }}
+  # Rules read these objects as data.inventory.
+  - apiGroups: {{ toJson .apiGroups }}
+    resources: {{ toJson .resources }}
+    verbs: [list, watch]
+  {{- end }}
+  {{- if .Values.audit.everySeconds }}
+  # The audit reads the kinds that the webhook judges.
+  {{- range $group, $resources := include "countersign.audited" . | fromYaml }}
+  {{- range $.Values.audit.without }}{{ $resources = without $resources . }}{{ end }}
+  {{- if $resources }}
+  - apiGroups: [{{ quote $group }}]
+    resources: [{{ join ", " $resources }}]
+    verbs: [list]
+  {{- end }}
+  {{- end }}
+  # The audit writes its reports.
+  - apiGroups: [openreports.io]
+    resources: [reports, clusterreports]
+    verbs: [get, list, create, update, delete]
+  - apiGroups: [wgpolicyk8s.io]
+    resources: [policyreports, clusterpolicyreports]
+    verbs: [get, list, create, update, delete]
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  {{- include "countersign.clusterMetadata" . | nindent 2 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ .Values.name | quote }}}
+{{ include "countersign.subjects" . }}

@@ -1,0 +1,30 @@
+{{- if not .Values.project }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  namespace: {{ .Release.Namespace | quote }}
+  name: {{ .Values.name }}-parameters
+  labels:
+    {{- include "countersign.selector" . | nindent 4 }}
+data:
+  parameters.yaml: |
+    {{- toYaml .Values.parameters | nindent 4 }}
+{{- end }}
+{{- if or .Values.project .Values.files }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  namespace: {{ .Release.Namespace | quote }}
+  name: {{ .Values.name }}-project
+  labels:
+    {{- include "countersign.selector" . | nindent 4 }}
+data:
+  {{- /* A JSON string keeps each byte, so that digests are the same as in pipelines. */}}
+  {{- $data := dict }}
+  {{- with .Values.project }}{{ $_ := set $data "countersign.yaml" . }}{{ end }}
+  {{- range $path, $text := .Values.files }}{{ $_ := set $data (include "countersign.fileKey" $path) $text }}{{ end }}
+  {{- range $key, $text := $data }}
+  {{ quote $key }}: {{ toJson $text }}
+  {{- end }}
+{{- end }}

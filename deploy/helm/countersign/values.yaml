@@ -1,0 +1,128 @@
+# The name of all objects, including the ValidatingWebhookConfiguration.
+name: countersign
+
+# There is no published image: deploy/build-image.sh builds one. Set the repository, and a digest or a tag.
+image:
+  repository: ""
+  digest: ""
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# true: rules only warn, whatever the Project says. Set it to false when the warnings show only what you want to deny.
+warnOnly: true
+
+# The text of your countersign.yaml: --set-file project=countersign.yaml. Without a Project, the pack "baseline" judges every namespace.
+project: ""
+# The text of the files that the Project names, by their path from the Project file, such as policies/owner.rego or countersign.lock.
+files: {}
+# The parameters of the rules of "baseline", by rule. Only without a Project, because a Project has its own.
+parameters: {}
+# The name of this cluster, if environments of the Project name a cluster.
+cluster: ""
+# How often the server loads Project, files, parameters and bundles again. It keeps the last good policies if the new ones are refused.
+refreshSeconds: 60
+
+# More than one replica requires postgres.url.
+replicas: 1
+
+postgres:
+  # The database of the ledger, without a password: postgres://countersign@db.example/ledger?sslmode=verify-full
+  url: ""
+  # A Secret of yours in the namespace of the release.
+  passwordSecret:
+    name: ""
+    key: password
+
+# true: the CA and the keys are in a Secret, which the server fills. With postgres.url they always are.
+keysInSecret: false
+
+# Each replica has a volume for its inputs for replay and its spool. Without postgres.url, the volume also holds the ledger.
+# Kubernetes does not let you change these values after the installation.
+persistence:
+  enabled: true
+  size: 10Gi
+  storageClass: ""
+
+audit:
+  # How often one replica judges the objects that are already in the cluster. 0 switches the audit off.
+  everySeconds: 300
+  # Resources that the audit leaves out and gets no right to read, such as configmaps.
+  without: []
+
+inventory:
+  # The resources of the kinds that the Project lists under "inventory". The server gets the right to list and watch them.
+  # Example: [{apiGroups: [networking.k8s.io], resources: [ingresses]}]
+  resources: []
+
+metrics:
+  # A Secret of yours with the bearer token for /metrics. Without a token, /metrics answers only inside the pod.
+  tokenSecret:
+    name: ""
+    key: token
+  # Requires the Prometheus Operator and metrics.tokenSecret.name.
+  serviceMonitor:
+    enabled: false
+    interval: 30s
+    labels: {}
+    # Replaces the default, which verifies the server with the CA in the Secret of keysInSecret.
+    tlsConfig: {}
+  # A PrometheusRule with the alerts of files/alerts.yaml.
+  alerts:
+    enabled: false
+    labels: {}
+    # The names of alerts to leave out.
+    without: []
+  # A ConfigMap with files/dashboard.json, for Grafana's sidecar.
+  dashboard:
+    enabled: false
+    labels: {grafana_dashboard: "1"}
+
+# OpenTelemetry's standard variables, such as OTEL_EXPORTER_OTLP_ENDPOINT. Pass secret ones with extraEnv.
+otel: {}
+
+networkPolicy:
+  enabled: true
+  # The peers that may reach the port: your API servers, Prometheus, and jobs that use check --server. Empty: everybody.
+  from: []
+  # Rules for outgoing traffic, to which the chart adds DNS. They must include the API server. Empty: everything is allowed.
+  egress: []
+
+podDisruptionBudget:
+  enabled: true
+
+priorityClass:
+  # The name of an existing PriorityClass. Empty: the chart creates one with this value.
+  existing: ""
+  value: 1000000000
+
+# The replicas spread over the values of these node labels.
+topologySpread:
+  keys: [kubernetes.io/hostname, topology.kubernetes.io/zone]
+  whenUnsatisfiable: ScheduleAnyway
+
+resources:
+  requests: {cpu: 250m, memory: 384Mi}
+  limits: {cpu: "2", memory: 1Gi}
+
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+nodeSelector: {}
+tolerations: []
+affinity: {}
+podLabels: {}
+podAnnotations: {}
+serviceAccountAnnotations: {}
+
+# Further flags of countersign serve, variables and volumes: for a key in a KMS or the credentials of a registry, for example.
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []

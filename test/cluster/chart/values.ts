@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+// The chart refuses values that cannot work, and accepts the nearest values that can.
+import { stringify } from 'yaml';
+import type { Renderer } from '../../../engine/render/index.ts';
+import { renderChart } from '../../../scripts/manifests.ts';
+import { expectParts, expectSame, type Tally } from '../checks/tally.ts';
+
+const IMAGE = { image: { repository: 'registry.example/countersign', tag: '1' } };
+const POSTGRES = { postgres: { url: 'postgres://countersign@db.example:5432/ledger' } };
+const NO_VOLUME = { persistence: { enabled: false } };
+const MONITOR = { serviceMonitor: { enabled: true }, tokenSecret: { name: 'token' } };
+const INGRESSES = { inventory: { resources: [{ apiGroups: ['networking.k8s.io'], resources: ['ingresses'] }] } };
+
+const project = (members: object): object => ({
+  project: stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', ...members }),
+});
+const SPOOL = { onFailure: 'spool', spool: '/state/spool' };
+const resources = (name: string): object => ({ inventory: { resources: [{ apiGroups: [''], resources: [name] }] } });
+
+/** A part of the message, the values that are refused, and the values that mend them. */
+const CASES: readonly (readonly [message: string, refused: object, mending: object])[] = [
+  ['image.repository is missing', { image: { repository: '' } }, IMAGE],
+  ['image.digest is missing', { image: { tag: '' } }, { image: { digest: `sha256:${'a'.repeat(64)}` } }],
+  ['project must be the text of a countersign.yaml', { project: 'countersign.yaml' }, project({})],
+  ['parameters has no effect with a Project', { ...project({}), parameters: { a: {} } }, { project: '' }],
+  ['files must not contain countersign.yaml', { files: { 'countersign.yaml': '' } }, { files: null }],
+  ['cluster is missing', project({ environments: [{ name: 'a', cluster: 'eu' }] }), { cluster: 'eu' }],
+  [
+    'the Project names the policies "./rules"',
+    { ...project({ policies: [{ path: './rules' }, { path: 'oci://a.example/b' }] }), files: { 'rules2/a': '' } },
+    { files: { 'rules/a.rego': '' } },
+  ],
+  ['inventory.resources is empty', project({ inventory: { kinds: [{}] } }), INGRESSES],
+  ['inventory.resources must not contain secrets', resources('secrets'), INGRESSES],
+  ['/inventory/resources/0/resources/0', resources('*'), INGRESSES],
+  ['more than one replica requires a ledger in PostgreSQL', { replicas: 2 }, POSTGRES],
+  ['postgres.url is missing', project({ ledger: POSTGRES.postgres }), POSTGRES],
+  ['postgres.url must be a URL', { postgres: { url: 'db.example' } }, POSTGRES],
+  ['postgres.url contains a password', { postgres: { url: 'postgres://a:b@db.example/c' } }, POSTGRES],
+  ['postgres.url contains a password', { postgres: { url: 'postgres://db.example/c?password=b' } }, POSTGRES],
+  ['set it to /state/spool', project({ ledger: { ...SPOOL, spool: 'spool' } }), project({ ledger: SPOOL })],
+  ['would lose the ledger', { ...NO_VOLUME, ...project({ inputs: 'none' }) }, POSTGRES],
+  ['would lose the inputs', { ...NO_VOLUME, ...POSTGRES }, project({ inputs: 'none' })],
+  [
+    'would lose the inputs for replay and the spool',
+    { ...NO_VOLUME, ...POSTGRES, ...project({ inputs: 'none', ledger: SPOOL }) },
+    { persistence: { enabled: true } },
+  ],
+  ['audit.without names "maps"', { audit: { without: ['maps'] } }, { audit: { without: ['configmaps'] } }],
+  ['/audit/everySeconds', { audit: { everySeconds: 5 } }, { audit: { everySeconds: 0 } }],
+  ['requires a token', { ...POSTGRES, metrics: { serviceMonitor: { enabled: true } } }, { metrics: MONITOR }],
+  ['requires the CA of the server', { metrics: MONITOR }, { keysInSecret: true }],
+  [
+    'metrics.alerts.without names "Down"',
+    { metrics: { alerts: { enabled: true, without: ['Down'] } } },
+    { metrics: { alerts: { without: ['CountersignDown'] } } },
+  ],
+  ['podLabels must not contain', { podLabels: { 'app.kubernetes.io/name': 'a' } }, { podLabels: null }],
+  ['set the value postgres.url instead', { extraArgs: ['--ledger=x'] }, { extraArgs: ['--follow'] }],
+];
+
+async function messageOf(rendering: Promise<string>): Promise<string> {
+  return rendering.then(
+    () => '',
+    (error: unknown) => (error instanceof Error ? error.message : String(error)),
+  );
+}
+
+export async function values(renderer: Renderer, tally: Tally): Promise<void> {
+  const render = (...layers: object[]): Promise<string> =>
+    messageOf(renderChart(renderer, [IMAGE, ...layers].map((layer) => JSON.stringify(layer))));
+  await tally.check('the chart refuses values that cannot work, and accepts them once mended', async () => {
+    for (const [message, refused, mending] of CASES) {
+      expectParts(JSON.stringify(refused), await render(refused), [message]);
+      expectSame(`mended after "${message}"`, await render(refused, mending), '');
+    }
+    return `${CASES.length} cases`;
+  });
+  await tally.check('the chart refuses a misspelt value', async () => {
+    expectParts('message', await render({ replicaCount: 3 }), ['replicaCount']);
+    return undefined;
+  });
+  await tally.check('the chart refuses the namespace default, which would go unjudged', async () => {
+    const message = await messageOf(renderChart(renderer, [JSON.stringify(IMAGE)], 'default'));
+    expectParts('message', message, ['install with --namespace countersign']);
+    return undefined;
+  });
+}
