@@ -96,7 +96,7 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
     resourceNames: ["countersign"]
-    verbs: [get, list, watch, update]
+    verbs: [get, list, watch, patch]
   # The owner of an object proves that the object existed before a rule.
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets, daemonsets]
@@ -169,7 +169,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: ["countersign-keys"]
-    verbs: [get, list, watch, update]
+    verbs: [get, list, watch, patch]
   # The server creates its Leases, because Argo CD installs none. Kubernetes cannot limit this verb by name.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

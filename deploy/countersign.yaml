@@ -81,7 +81,7 @@ rules:
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations]
     resourceNames: ["countersign"]
-    verbs: [get, list, watch, update]
+    verbs: [get, list, watch, patch]
   # The owner of an object proves that the object existed before a rule.
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets, daemonsets]

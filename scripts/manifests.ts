@@ -69,7 +69,8 @@ export async function plainManifests(renderer: Renderer): Promise<Record<string,
 if (import.meta.main) {
   const renderer = openChartRenderer();
   try {
-    for (const [path, text] of Object.entries(await plainManifests(renderer))) writeFileSync(join(ROOT, path), text);
+    for (const [path, text] of Object.entries(await plainManifests(renderer)))
+      writeFileSync(join(ROOT, path), text);
   } finally {
     await renderer.close();
   }

@@ -40,7 +40,10 @@ describe('the plain manifests', () => {
 describe('the chart', () => {
   it('renders only objects that the default pack allows', async () => {
     const { exit, out } = await countersign(['check', '-'], { input: everything });
-    expect({ exit, out }).toEqual({ exit: 0, out: 'allowed: 0 failures, 0 warnings in 18 objects, 14 rules\n' });
+    expect({ exit, out }).toEqual({
+      exit: 0,
+      out: 'allowed: 0 failures, 0 warnings in 18 objects, 14 rules\n',
+    });
   });
 
   it('starts the server with flags that it has', () => {
@@ -116,7 +119,10 @@ describe('the chart', () => {
 
   it('has the version of the package, and a schema and a row in the manual for each value', () => {
     const { version } = JSON.parse(textOf('package.json'));
-    expect(parse(textOf('deploy/helm/countersign/Chart.yaml'))).toMatchObject({ version, appVersion: version });
+    expect(parse(textOf('deploy/helm/countersign/Chart.yaml'))).toMatchObject({
+      version,
+      appVersion: version,
+    });
     const values = Object.keys(parse(textOf('deploy/helm/countersign/values.yaml')));
     const { properties } = JSON.parse(textOf('deploy/helm/countersign/values.schema.json'));
     // A parent chart sets these two.

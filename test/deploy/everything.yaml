@@ -7,14 +7,16 @@ postgres:
 warnOnly: false
 refreshSeconds: 10
 cluster: eu-1
+exemptNamespaces: [database]
+judgeKinds: [LimitRange]
 project: |
   apiVersion: countersign.dev/v1alpha1
   kind: Project
   unmapped: warn
   policies: [{path: policies}]
   inventory:
-    kinds: [{group: networking.k8s.io, kind: Ingress}]
-  ledger: {onFailure: spool, spool: /state/spool}
+    kinds: [{apiVersion: networking.k8s.io/v1, kind: Ingress}]
+  ledger: {directory: .countersign, onFailure: spool}
   environments:
     - name: production
       tier: production
@@ -36,7 +38,7 @@ files:
   policies/names.rego: |
     package main
 
-    deny contains "the name is reserved" if input.metadata.name == "reserved"
+    deny contains "the name is reserved" if input.metadata.name in {"reserved", "denied-0"}
 audit:
   everySeconds: 10
 inventory:

@@ -27,6 +27,11 @@ interface Mount {
   readonly readOnly?: boolean;
 }
 
+interface Item {
+  readonly key: string;
+  readonly path: string;
+}
+
 interface PodSpec {
   readonly securityContext: { readonly runAsUser?: number; readonly runAsGroup?: number };
   readonly containers: readonly {
@@ -36,7 +41,8 @@ interface PodSpec {
   }[];
   readonly volumes: readonly {
     readonly name: string;
-    readonly configMap?: { readonly name: string; readonly items?: readonly { key: string; path: string }[] };
+    readonly configMap?: { readonly name: string; readonly items?: readonly Item[] };
+    readonly secret?: { readonly secretName: string; readonly items?: readonly Item[] };
   }[];
 }
 
@@ -77,20 +83,30 @@ export function podOf(objects: readonly ChartObject[]): ServerPod {
   return { user, group, args, env, mounts, volumes: spec.volumes };
 }
 
-/** Creates or updates the folder of a volume. It has the files of its ConfigMap, or is empty. */
+/** The decoded members of a ConfigMap or a Secret. @throws if it is missing */
+export function dataOf(objects: readonly ChartObject[], kind: string, name: string): Record<string, string> {
+  const found = objects.find((object) => object.kind === kind && object.metadata.name === name);
+  if (found === undefined) throw new Error(`there is no ${kind} ${name}`);
+  const decoded = (text: string): string =>
+    kind === 'Secret' ? Buffer.from(text, 'base64').toString() : text;
+  return Object.fromEntries(Object.entries(found.data ?? {}).map(([key, text]) => [key, decoded(text)]));
+}
+
+/** Creates or updates the folder of a volume. It has the files of its ConfigMap or Secret, or is empty. */
 export function writeVolume(objects: readonly ChartObject[], volume: string, folder: string): void {
   mkdirSync(folder, { recursive: true });
-  const source = podOf(objects).volumes.find(({ name }) => name === volume)?.configMap;
   chmodSync(folder, 0o2775);
-  if (source === undefined) return;
-  const { data = {} } =
-    objects.find((one) => one.kind === 'ConfigMap' && one.metadata.name === source.name) ?? {};
-  const items = source.items ?? Object.keys(data).map((key) => ({ key, path: key }));
+  const { configMap, secret } = podOf(objects).volumes.find(({ name }) => name === volume) ?? {};
+  const data =
+    (configMap && dataOf(objects, 'ConfigMap', configMap.name)) ??
+    (secret && dataOf(objects, 'Secret', secret.secretName));
+  if (data === undefined) return;
+  const items = (configMap ?? secret)?.items ?? Object.keys(data).map((key) => ({ key, path: key }));
   writeLinked(folder, Object.fromEntries(items.map(({ key, path }) => [path, data[key] ?? ''])));
 }
 
 /** Writes files as a kubelet does: into a hidden folder, which the link `..data` names. Each visible name is a link through `..data`. */
-export function writeLinked(folder: string, files: Readonly<Record<string, string>>): void {
+function writeLinked(folder: string, files: Readonly<Record<string, string>>): void {
   const present = readdirSync(folder);
   const hidden = join(folder, `..version_${present.length}`);
   mkdirSync(hidden);
@@ -121,6 +137,8 @@ export function rightsOf(objects: readonly ChartObject[]): Right[] {
       for (const group of apiGroups)
         for (const resource of resources)
           for (const name of resourceNames)
-            rights.push(...verbs.map((verb) => ({ verb, group, resource, namespace: metadata.namespace, name })));
+            rights.push(
+              ...verbs.map((verb) => ({ verb, group, resource, namespace: metadata.namespace, name })),
+            );
   return rights;
 }

@@ -23,6 +23,12 @@ cluster: ""
 # How often the server loads Project, files, parameters and bundles again. It keeps the last good policies if the new ones are refused.
 refreshSeconds: 60
 
+# Namespaces that the webhook never judges, besides kube-system and its own. List those that it needs in order to start: its database,
+# the pod network and the storage driver.
+exemptNamespaces: []
+# Kinds that the webhook judges besides the usual ones and those that the policies name, as KIND.GROUP.
+judgeKinds: []
+
 # More than one replica requires postgres.url.
 replicas: 1
 

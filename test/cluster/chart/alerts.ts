@@ -13,7 +13,8 @@ const flat = (value: number): string => `${value}+0x${MINUTES}`;
 const growing = (step: number): string => `0+${step}x${MINUTES}`;
 
 const REJECTIONS = 'apiserver_admission_webhook_rejection_count';
-const rejections = (type: string): string => `${REJECTIONS}{name="admit.countersign.dev", error_type="${type}"}`;
+const rejections = (type: string): string =>
+  `${REJECTIONS}{name="admit.countersign.dev", error_type="${type}"}`;
 
 /** The name of a series of the first replica, or of another. */
 const of = (name: string, labels = '', pod = 'a'): string =>
@@ -67,7 +68,10 @@ const CASES: readonly (readonly [firing: readonly string[], series: Readonly<Rec
       [of('policy_refreshes_total', 'result="failed"')]: growing(1),
     },
   ],
-  [['CertificateExpires'], { [of('certificate_expiry_timestamp_seconds', 'certificate="ca"')]: flat(13 * DAY) }],
+  [
+    ['CertificateExpires'],
+    { [of('certificate_expiry_timestamp_seconds', 'certificate="ca"')]: flat(13 * DAY) },
+  ],
   [['DiskFillsUp'], { [of('ledger_full_timestamp_seconds')]: flat(13 * DAY) }],
   [['DiskFillsUp'], { [of('ledger_free_bytes')]: flat(2 ** 27) }],
   [['LedgerLags'], { [of('ledger_lag_seconds', 'stage="spool"')]: growing(60) }],
@@ -82,10 +86,16 @@ const alertsOf = (objects: readonly ChartObject[]): readonly unknown[] =>
 
 /** The queries of the dashboard's panels, with Grafana's variables filled in. */
 function dashboardQueries(objects: readonly ChartObject[]): string[] {
-  const text = objects.find(({ metadata }) => metadata.name === 'countersign-dashboard')?.data?.['countersign.json'];
+  const text = objects.find(({ metadata }) => metadata.name === 'countersign-dashboard')?.data?.[
+    'countersign.json'
+  ];
   return elements(JSON.parse(text ?? ''), 'panels')
     .flatMap((panel) => elements(panel, 'targets'))
-    .map((target) => String(field(target, 'expr')).replaceAll(/\$__\w+/g, '5m').replaceAll('$job', 'countersign'));
+    .map((target) =>
+      String(field(target, 'expr'))
+        .replaceAll(/\$__\w+/g, '5m')
+        .replaceAll('$job', 'countersign'),
+    );
 }
 
 /** Every query of the alerts and the dashboard. */
@@ -98,7 +108,10 @@ function unitTest([firing, series]: (typeof CASES)[number]): object {
   return {
     interval: '1m',
     name: Object.keys(series).join(' '),
-    input_series: Object.entries({ ...HEALTHY, ...series }).map(([name, values]) => ({ series: name, values })),
+    input_series: Object.entries({ ...HEALTHY, ...series }).map(([name, values]) => ({
+      series: name,
+      values,
+    })),
     promql_expr_test: [
       {
         expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
@@ -109,7 +122,11 @@ function unitTest([firing, series]: (typeof CASES)[number]): object {
   };
 }
 
-export async function alerts(objects: readonly ChartObject[], directory: string, tally: Tally): Promise<void> {
+export async function alerts(
+  objects: readonly ChartObject[],
+  directory: string,
+  tally: Tally,
+): Promise<void> {
   const ask = async (words: readonly string[], name: string, content: unknown): Promise<void> => {
     writeFileSync(join(directory, name), JSON.stringify(content));
     const { code, stdout, stderr } = await run(promtool(), [...words, join(directory, name)], '', 300_000);
@@ -123,7 +140,11 @@ export async function alerts(objects: readonly ChartObject[], directory: string,
     await ask(['test', 'rules'], 'tests.json', { rule_files: ['alerts.json'], tests: CASES.map(unitTest) });
     const tested = new Set(CASES.flatMap(([firing]) => firing.map((name) => `Countersign${name}`)));
     const names = alertsOf(objects).map((alert) => String(field(alert, 'alert')));
-    expectSame('alerts without a case', names.filter((name) => !tested.has(name)), []);
+    expectSame(
+      'alerts without a case',
+      names.filter((name) => !tested.has(name)),
+      [],
+    );
     return `${CASES.length} cases`;
   });
   await tally.check('promtool accepts each query of the dashboard', async () => {

@@ -23,8 +23,12 @@ export function promtool(): string {
   const download = (): boolean =>
     ['promtool', 'prometheus'].some((name) => spawnSync('apt-get', ['download', name], { cwd }).status === 0);
   if (!download() && !(spawnSync('apt-get', ['update']).status === 0 && download()))
-    throw new Error('promtool is missing, and apt-get cannot download it: install Prometheus and add it to PATH');
-  execFileSync('dpkg-deb', ['--extract', readdirSync(cwd).find((file) => file.endsWith('.deb')) ?? '', '.'], { cwd });
+    throw new Error(
+      'promtool is missing, and apt-get cannot download it: install Prometheus and add it to PATH',
+    );
+  execFileSync('dpkg-deb', ['--extract', readdirSync(cwd).find((file) => file.endsWith('.deb')) ?? '', '.'], {
+    cwd,
+  });
   renameSync(join(cwd, 'usr/bin/promtool'), program);
   rmSync(cwd, { recursive: true });
   return program;

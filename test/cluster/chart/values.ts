@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The chart refuses values that cannot work, and accepts the nearest values that can.
 import { stringify } from 'yaml';
+import { EngineError } from '../../../engine/error.ts';
 import type { Renderer } from '../../../engine/render/index.ts';
 import { renderChart } from '../../../scripts/manifests.ts';
 import { expectParts, expectSame, type Tally } from '../checks/tally.ts';
@@ -9,13 +10,17 @@ const IMAGE = { image: { repository: 'registry.example/countersign', tag: '1' } 
 const POSTGRES = { postgres: { url: 'postgres://countersign@db.example:5432/ledger' } };
 const NO_VOLUME = { persistence: { enabled: false } };
 const MONITOR = { serviceMonitor: { enabled: true }, tokenSecret: { name: 'token' } };
-const INGRESSES = { inventory: { resources: [{ apiGroups: ['networking.k8s.io'], resources: ['ingresses'] }] } };
+const INGRESSES = {
+  inventory: { resources: [{ apiGroups: ['networking.k8s.io'], resources: ['ingresses'] }] },
+};
 
 const project = (members: object): object => ({
   project: stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', ...members }),
 });
 const SPOOL = { onFailure: 'spool', spool: '/state/spool' };
-const resources = (name: string): object => ({ inventory: { resources: [{ apiGroups: [''], resources: [name] }] } });
+const resources = (name: string): object => ({
+  inventory: { resources: [{ apiGroups: [''], resources: [name] }] },
+});
 
 /** A part of the message, the values that are refused, and the values that mend them. */
 const CASES: readonly (readonly [message: string, refused: object, mending: object])[] = [
@@ -27,7 +32,10 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
   ['cluster is missing', project({ environments: [{ name: 'a', cluster: 'eu' }] }), { cluster: 'eu' }],
   [
     'the Project names the policies "./rules"',
-    { ...project({ policies: [{ path: './rules' }, { path: 'oci://a.example/b' }] }), files: { 'rules2/a': '' } },
+    {
+      ...project({ policies: [{ path: './rules' }, { path: 'oci://a.example/b' }] }),
+      files: { 'rules2/a': '' },
+    },
     { files: { 'rules/a.rego': '' } },
   ],
   ['inventory.resources is empty', project({ inventory: { kinds: [{}] } }), INGRESSES],
@@ -38,6 +46,11 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
   ['postgres.url must be a URL', { postgres: { url: 'db.example' } }, POSTGRES],
   ['postgres.url contains a password', { postgres: { url: 'postgres://a:b@db.example/c' } }, POSTGRES],
   ['postgres.url contains a password', { postgres: { url: 'postgres://db.example/c?password=b' } }, POSTGRES],
+  [
+    'the database runs in the namespace "data"',
+    { postgres: { url: 'postgres://a@db-rw.data.svc.cluster.local/c' } },
+    { exemptNamespaces: ['data'] },
+  ],
   ['set it to /state/spool', project({ ledger: { ...SPOOL, spool: 'spool' } }), project({ ledger: SPOOL })],
   ['would lose the ledger', { ...NO_VOLUME, ...project({ inputs: 'none' }) }, POSTGRES],
   ['would lose the inputs', { ...NO_VOLUME, ...POSTGRES }, project({ inputs: 'none' })],
@@ -62,13 +75,21 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
 async function messageOf(rendering: Promise<string>): Promise<string> {
   return rendering.then(
     () => '',
-    (error: unknown) => (error instanceof Error ? error.message : String(error)),
+    (error: unknown) =>
+      error instanceof EngineError
+        ? [error, ...error.problems].map(({ message }) => message).join('\n')
+        : String(error),
   );
 }
 
 export async function values(renderer: Renderer, tally: Tally): Promise<void> {
   const render = (...layers: object[]): Promise<string> =>
-    messageOf(renderChart(renderer, [IMAGE, ...layers].map((layer) => JSON.stringify(layer))));
+    messageOf(
+      renderChart(
+        renderer,
+        [IMAGE, ...layers].map((layer) => JSON.stringify(layer)),
+      ),
+    );
   await tally.check('the chart refuses values that cannot work, and accepts them once mended', async () => {
     for (const [message, refused, mending] of CASES) {
       expectParts(JSON.stringify(refused), await render(refused), [message]);

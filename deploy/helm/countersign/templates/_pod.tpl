@@ -9,6 +9,12 @@
 - --register
 - --configuration={{ .Values.name }}
 - --service={{ .Values.name }}
+{{- range .Values.exemptNamespaces }}
+- --exempt-namespace={{ . }}
+{{- end }}
+{{- range .Values.judgeKinds }}
+- --judge-kind={{ . }}
+{{- end }}
 {{- if .Values.project }}
 - --project=/etc/project/countersign.yaml
 {{- else }}

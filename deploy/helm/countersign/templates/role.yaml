@@ -9,7 +9,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [{{ printf "%s-keys" .Values.name | quote }}]
-    verbs: [get, list, watch, update]
+    verbs: [get, list, watch, patch]
   {{- end }}
   {{- if or .Values.postgres.url .Values.audit.everySeconds }}
   # The server creates its Leases, because Argo CD installs none. Kubernetes cannot limit this verb by name.

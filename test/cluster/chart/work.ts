@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gives the server a reason to use each right of the chart: owners of each kind that break a rule, and reports that need care.
+
+import { type Access, call, field, list, must } from '../api.ts';
+import { OPEN_REPORTS, POLICY_REPORTS } from '../audit/reports.ts';
+import { PRIVILEGED, until } from './scene.ts';
+
+const LEGACY = 'legacy';
+const pathOf = (api: string, resource: string): string => `${api}/namespaces/${LEGACY}/${resource}`;
+const [CORE, APPS, BATCH] = ['/api/v1', '/apis/apps/v1', '/apis/batch/v1'];
+
+function templateOf(app: string, more: object = {}): object {
+  return { metadata: { labels: { app, 'suite/keep-running': 'true' } }, spec: { ...PRIVILEGED, ...more } };
+}
+
+/** Creates owners whose pods are privileged. Call it before the webhook is installed. */
+export async function createOwners(admin: Access): Promise<void> {
+  const create = (api: string, resource: string, spec: object): Promise<unknown> =>
+    must(admin, 'POST', pathOf(api, resource), { metadata: { name: resource }, spec });
+  for (const app of ['deployments', 'statefulsets', 'daemonsets'])
+    await create(APPS, app, { selector: { matchLabels: { app } }, template: templateOf(app) });
+  await create(CORE, 'replicationcontrollers', { template: templateOf('controller') });
+  const job = { template: templateOf('job', { restartPolicy: 'Never' }) };
+  await create(BATCH, 'cronjobs', { schedule: '0 0 1 1 *', jobTemplate: { spec: job } });
+}
+
+/** Makes each controller replace what it made, and one controller ask for a pod that is denied. */
+export async function wakeControllers(admin: Access): Promise<void> {
+  await must(admin, 'DELETE', pathOf(APPS, 'replicasets'));
+  await must(admin, 'DELETE', pathOf(CORE, 'pods'));
+  // A CronJob that has missed its last run starts a Job at once.
+  const lastScheduleTime = new Date(Date.now() - 400 * 86_400_000).toISOString();
+  await must(admin, 'PATCH', `${pathOf(BATCH, 'cronjobs')}/cronjobs/status`, {
+    status: { lastScheduleTime },
+  });
+  // A policy of the installation reserves the name of this StatefulSet's pod.
+  await must(admin, 'POST', pathOf(APPS, 'statefulsets'), {
+    metadata: { name: 'denied' },
+    spec: {
+      selector: { matchLabels: { app: 'denied' } },
+      template: {
+        metadata: { labels: { app: 'denied' } },
+        spec: { containers: [{ name: 'a', image: 'a' }] },
+      },
+    },
+  });
+}
+
+/**
+ * Gives the next audit a report to take back and a report to delete, of each kind. The first has lost its label, so that the server must
+ * read it before it writes it again.
+ */
+export async function disturbReports(admin: Access): Promise<void> {
+  const kinds = [
+    [OPEN_REPORTS, 'Report'],
+    [POLICY_REPORTS, 'PolicyReport'],
+  ].flatMap(([api = '', kind = '']) => [
+    { api, kind, path: pathOf(api, `${kind.toLowerCase()}s`) },
+    { api, kind: `Cluster${kind}`, path: `${api}/cluster${kind.toLowerCase()}s` },
+  ]);
+  for (const { api, kind, path } of kinds) {
+    await until(`there is a ${kind}`, async () => (await list(admin, path)).length > 0);
+    const name = field((await list(admin, path))[0], 'metadata', 'name');
+    const label = 'app.kubernetes.io/managed-by';
+    await call(admin, 'PATCH', `${path}/${name}`, { metadata: { labels: { [label]: null } } });
+    const metadata = { name: 'left-over', labels: { [label]: 'countersign' } };
+    await must(admin, 'POST', path, { apiVersion: api.replace('/apis/', ''), kind, metadata });
+  }
+}
