@@ -9,7 +9,8 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# true: rules only warn, whatever the Project says. Set it to false when the warnings show only what you want to deny.
+# true: no rule denies. Without a Project, the server only warns. A Project is accepted only if it is set to warn or to audit.
+# Set this to false when the warnings show only what you want to deny.
 warnOnly: true
 
 # The text of your countersign.yaml: --set-file project=countersign.yaml. Without a Project, the pack "baseline" judges every namespace.

@@ -15,8 +15,9 @@ const INGRESSES = {
 };
 
 const project = (members: object): object => ({
-  project: stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', ...members }),
+  project: stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', unmapped: 'warn', ...members }),
 });
+const environment = (members: object): object => project({ environments: [{ name: 'a', ...members }] });
 const SPOOL = { onFailure: 'spool', spool: '/state/spool' };
 const resources = (name: string): object => ({
   inventory: { resources: [{ apiGroups: [''], resources: [name] }] },
@@ -29,7 +30,7 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
   ['project must be the text of a countersign.yaml', { project: 'countersign.yaml' }, project({})],
   ['parameters has no effect with a Project', { ...project({}), parameters: { a: {} } }, { project: '' }],
   ['files must not contain countersign.yaml', { files: { 'countersign.yaml': '' } }, { files: null }],
-  ['cluster is missing', project({ environments: [{ name: 'a', cluster: 'eu' }] }), { cluster: 'eu' }],
+  ['cluster is missing', project({ environments: [{ name: 'a', cluster: 'eu', enforce: 'warn' }] }), { cluster: 'eu' }],
   [
     'the Project names the policies "./rules"',
     {
@@ -37,6 +38,18 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
       files: { 'rules2/a': '' },
     },
     { files: { 'rules/a.rego': '' } },
+  ],
+  ['the Project denies objects of no environment', project({ unmapped: undefined }), { warnOnly: false }],
+  ['the environment "a" of the Project denies', environment({}), environment({ enforce: { mode: 'audit' } })],
+  [
+    'the environment "a" of the Project denies',
+    environment({ enforce: 'warn', rules: { b: 'deny' } }),
+    environment({ enforce: 'warn', rules: { b: 'audit' }, packs: [{ name: 'c' }] }),
+  ],
+  [
+    'the environment "a" of the Project denies',
+    environment({ enforce: 'warn', packs: [{ name: 'c', enforce: 'deny' }] }),
+    { warnOnly: false },
   ],
   ['inventory.resources is empty', project({ inventory: { kinds: [{}] } }), INGRESSES],
   ['inventory.resources must not contain secrets', resources('secrets'), INGRESSES],

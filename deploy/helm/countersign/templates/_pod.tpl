@@ -21,7 +21,7 @@
 - --parameters=/etc/countersign/parameters.yaml
 {{- end }}
 - --refresh={{ int .Values.refreshSeconds }}
-{{- if .Values.warnOnly }}
+{{- if and .Values.warnOnly (not .Values.project) }}
 - --warn
 {{- end }}
 {{- with .Values.cluster }}

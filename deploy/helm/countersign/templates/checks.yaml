@@ -27,6 +27,21 @@
 {{- fail (printf "cluster is missing, and the environment %q of the Project belongs to the cluster %q: set cluster to the name of this cluster" .name .cluster) }}
 {{- end }}
 {{- end }}
+{{- if and .Values.warnOnly .Values.project }}
+{{- if eq (toString ($project.unmapped | default "deny")) "deny" }}
+{{- fail "warnOnly is true, and the Project denies objects of no environment: write \"unmapped: warn\" in the Project, or set warnOnly to false" }}
+{{- end }}
+{{- range $environment := $project.environments }}
+{{- $modes := concat (list (.enforce | default "deny")) (values (.rules | default dict)) }}
+{{- range .packs }}{{ $modes = append $modes .enforce }}{{ end }}
+{{- range $mode := $modes }}
+{{- if kindIs "map" $mode }}{{ $mode = $mode.mode }}{{ end }}
+{{- if and (eq (toString $mode) "deny") (or (not $environment.cluster) (eq (toString $environment.cluster) $.Values.cluster)) }}
+{{- fail (printf "warnOnly is true, and the environment %q of the Project denies: write \"enforce: warn\" there, or set warnOnly to false" $environment.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- range $project.policies }}
 {{- $path := toString .path }}
 {{- $isPresent := or (hasPrefix "oci://" $path) (isAbs $path) (eq (clean $path) ".") }}
