@@ -43,9 +43,9 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'docs/install.md: npm ci && npm install --global .': 'installs into the clone and for this user',
   'docs/install.md: npm ci && npm pack': 'installs for this user; test/install does the same in a folder',
   'docs/install.md: npm run executable': 'builds a large file; test/install does the same',
-  'deploy/README.md: npm ci && npm pack':
-    'builds and pushes an image; needs a container builder and a registry',
-  'deploy/README.md: kubectl apply': 'needs a cluster',
+  'deploy/README.md: npm ci': 'builds and pushes an image; test/container builds it',
+  'deploy/README.md: kubectl': 'needs a cluster; test/cluster installs the chart and the manifests',
+  'deploy/README.md: helm': 'needs a cluster; test/cluster upgrades and removes the chart',
 };
 
 const ROOT = process.cwd();
