@@ -7,7 +7,7 @@ postgres:
 warnOnly: false
 refreshSeconds: 10
 cluster: eu-1
-exemptNamespaces: [database]
+exemptNamespaces: [platform]
 judgeKinds: [LimitRange]
 project: |
   apiVersion: countersign.dev/v1alpha1
@@ -27,7 +27,7 @@ project: |
     - name: listed
       tier: testing
       cluster: eu-1
-      namespacesFrom: {configMap: {namespace: default, name: tenants}}
+      namespacesFrom: {configMap: {namespace: platform, name: tenants}}
       packs: [{name: pss-baseline}]
     - name: elsewhere
       tier: testing

@@ -41,7 +41,7 @@ const HEALTHY: Readonly<Record<string, string>> = {
   [of('audit_leader')]: flat(1),
   [of('audit_leader', '', 'b')]: flat(0),
   [of('audit_complete')]: flat(1),
-  [of('audit_last_complete_timestamp_seconds')]: growing(60),
+  [of('audit_last_success_timestamp_seconds')]: growing(60),
   [rejections('no_error')]: growing(5),
 };
 
@@ -76,7 +76,7 @@ const CASES: readonly (readonly [firing: readonly string[], series: Readonly<Rec
   [['DiskFillsUp'], { [of('ledger_free_bytes')]: flat(2 ** 27) }],
   [['LedgerLags'], { [of('ledger_lag_seconds', 'stage="spool"')]: growing(60) }],
   [['WatchStale'], { [of('watch_age_seconds', 'watch="pods"')]: growing(60) }],
-  [['AuditStale'], { [of('audit_last_complete_timestamp_seconds')]: flat(0) }],
+  [['AuditStale'], { [of('audit_last_success_timestamp_seconds')]: flat(0) }],
   [['AuditStale'], { [of('audit_complete')]: flat(0) }],
   [['AuditStale'], { [of('audit_leader')]: flat(0) }],
 ];

@@ -49,7 +49,7 @@ export async function metrics(
       const statuses = async (changes: object): Promise<number[]> =>
         (await scrape(changes)).map(({ status }) => status);
       expectSame('with the token', await statuses(scraper), [200, 200, 200]);
-      expectSame('with another', await statuses({ token: 'x'.repeat(32) }), [401, 401, 401]);
+      expectSame('with another', await statuses({ token: 'x'.repeat(32) }), [403, 403, 403]);
       const name = String(field(endpoint, 'tlsConfig', 'serverName'));
       for (const { state } of replicas)
         expectSame(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One replica through the years: the released manifests, then today's, and then Helm 3 takes over.
-import { mkdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHART } from '../../../scripts/manifests.ts';
 import { call, field, must, run } from '../api.ts';
@@ -26,7 +26,7 @@ import {
   webhooksOf,
 } from './scene.ts';
 
-const NAMESPACE = 'countersign';
+export const NAMESPACE = 'countersign';
 const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`;
 const LASTING = [
   `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/countersign`,
@@ -36,10 +36,8 @@ const LASTING = [
 const apply = ({ admin }: Scene, file: string, ...flags: string[]): Promise<string> =>
   mustKubectl(admin, ['apply', '--filename', join(ROOT, file), ...flags]);
 
-export async function oneReplica(outer: Scene): Promise<void> {
-  const scene = { ...outer, directory: join(outer.directory, 'one') };
+export async function oneReplica(scene: Scene): Promise<void> {
   const { admin, directory, tally } = scene;
-  mkdirSync(directory);
   const kubelet = await openKubelet({ admin, namespace: NAMESPACE, directory });
   await fromReleased(scene, kubelet, await installReleased(scene, kubelet));
   await pod(scene);
@@ -114,9 +112,7 @@ async function fromReleased(scene: Scene, kubelet: Kubelet, { state }: Replica):
       '--format',
       'jsonl',
     ];
-    expectParts('records', (await run(process.execPath, [LAUNCHER, ...words])).stdout, [
-      'before-the-upgrade',
-    ]);
+    expectParts('records', (await run(process.execPath, [LAUNCHER, ...words])).stdout, ['"verdict":"allow"']);
     return undefined;
   });
   await tally.check(

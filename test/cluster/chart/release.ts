@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `helm upgrade` and `helm uninstall` must do, with either version of Helm.
 import { CHART } from '../../../scripts/manifests.ts';
-import { call, field, list } from '../api.ts';
+import { call, field, list, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { installed, type Kubelet } from './kubelet.ts';
 import { requestsIn } from './rights.ts';
@@ -93,4 +93,24 @@ export async function uninstall(scene: Scene, { title, helm, namespace, kubelet 
     expectSame('volumes and keys', [await claims(), await keysOf(scene, namespace)], kept);
     return undefined;
   });
+}
+
+/** The way back from a broken installation. The webhook judges the chart's own ClusterRole, which Helm 4 sends with each upgrade. */
+export async function repair({ admin, tally }: Scene, { title, helm, kubelet }: Release): Promise<void> {
+  await kubelet.stopAll();
+  await tally.check(
+    `${title}: with the server down, an upgrade works once the webhook is switched off`,
+    async () => {
+      const upgrading = (): Promise<string> =>
+        helm('upgrade', CHART, '--reuse-values', '--set', 'image.tag=mended');
+      expectParts('failure', await upgrading().catch(String), ['failed calling webhook']);
+      const annotations = { 'countersign.dev/off': 'incident' };
+      await must(admin, 'PATCH', CONFIGURATION, { metadata: { annotations }, webhooks: null });
+      await until('writes work', async () => (await createMap(admin, 'shop')).status === 201);
+      await upgrading();
+      const stored = await must(admin, 'GET', CONFIGURATION);
+      expectSame('the switch', field(stored, 'metadata', 'annotations', 'countersign.dev/off'), 'incident');
+      return undefined;
+    },
+  );
 }

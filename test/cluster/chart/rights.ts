@@ -4,15 +4,15 @@ import { readFileSync } from 'node:fs';
 import type { Right } from '../../deploy/objects.ts';
 import { field } from '../api.ts';
 
-export const accountOf = (namespace: string): string => `system:serviceaccount:${namespace}:countersign`;
+const accountOf = (namespace: string): string => `system:serviceaccount:${namespace}:countersign`;
 
-/** An audit policy that logs every request of the chart's accounts in these namespaces, and the writes of the administrator. */
-export const auditPolicy = (namespaces: readonly string[]): object => ({
+/** An audit policy that logs every request of the chart's account in a namespace, and the writes of the administrator. */
+export const auditPolicy = (namespace: string): object => ({
   apiVersion: 'audit.k8s.io/v1',
   kind: 'Policy',
   omitStages: ['RequestReceived'],
   rules: [
-    { level: 'Metadata', users: namespaces.map(accountOf) },
+    { level: 'Metadata', users: [accountOf(namespace)] },
     { level: 'Metadata', users: ['admin'], verbs: ['create', 'update', 'patch', 'delete'] },
   ],
 });

@@ -61,21 +61,22 @@ export async function policies(
     expectParts('message', (await createMap(admin, 'shop', 'reserved')).message, ['the name is reserved']);
     return undefined;
   });
-  await tally.check('an upgrade adds a policy without replacing a pod', async () => {
+  await tally.check('an upgrade changes a policy without replacing a pod', async () => {
     const pod = (): Promise<unknown> => uidOf(admin, `/api/v1/namespaces/${namespace}/pods/countersign-2`);
     const before = await pod();
-    const rule = 'package main\n\ndeny contains "added later" if input.metadata.name == "later"\n';
+    const rule =
+      'package main\n\ndeny contains "changed later" if input.metadata.name in {"later", "denied-0"}\n';
     await helm(
       'upgrade',
       CHART,
       '--reuse-values',
       '--set-json',
-      `files=${JSON.stringify({ 'policies/later.rego': rule })}`,
+      `files=${JSON.stringify({ 'policies/names.rego': rule })}`,
     );
     await Promise.all([0, 1, 2].map((ordinal) => kubelet.sync(ordinal)));
     const path = '/api/v1/namespaces/shop/configmaps?dryRun=All';
     await until('the new policy denies', async () =>
-      (await call(admin, 'POST', path, { metadata: { name: 'later' } })).message.includes('added later'),
+      (await call(admin, 'POST', path, { metadata: { name: 'later' } })).message.includes('changed later'),
     );
     expectSame('the pod', await pod(), before);
     return undefined;

@@ -12,7 +12,7 @@ export const CONFIGURATION =
 
 export interface Scene {
   readonly admin: Access;
-  /** The API server's log of all writes, and of every request of the chart's service accounts. */
+  /** The API server's log of the administrator's writes, and of every request of the chart's service account. */
   readonly auditLog: string;
   readonly directory: string;
   readonly tally: Tally;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Helm 4 installs three replicas on PostgreSQL, with every feature of the chart.
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CHART } from '../../../scripts/manifests.ts';
 import { objectsOf } from '../../deploy/objects.ts';
@@ -12,18 +11,16 @@ import { startPostgres } from '../postgres.ts';
 import { createNamespace, podsOf } from '../workloads.ts';
 import { installed, openKubelet } from './kubelet.ts';
 import { metrics } from './metrics.ts';
-import { keysOf, uninstall, upgrade } from './release.ts';
+import { keysOf, repair, uninstall, upgrade } from './release.ts';
 import { budget, policies, rights, sharing } from './running.ts';
 import { createMap, helmOf, ROOT, rolledOut, type Scene, untilDenied } from './scene.ts';
-import { createOwners, disturbReports, wakeControllers } from './work.ts';
+import { createList, createOwners, disturbReports, missNamespaces, wakeControllers } from './work.ts';
 
 export const NAMESPACE = 'admission';
 export const EVERYTHING = join(ROOT, 'test/deploy/everything.yaml');
 
-export async function threeReplicas(outer: Scene, program: string): Promise<void> {
-  const scene = { ...outer, directory: join(outer.directory, 'three') };
+export async function threeReplicas(scene: Scene, program: string): Promise<void> {
   const { admin, directory, tally } = scene;
-  mkdirSync(directory);
   const [postgres] = await Promise.all([startPostgres(), prepare(scene)]);
   const kubelet = await openKubelet({ admin, namespace: NAMESPACE, directory });
   const helm = helmOf(program, scene, NAMESPACE);
@@ -48,6 +45,7 @@ export async function threeReplicas(outer: Scene, program: string): Promise<void
   const replicas = await Promise.all([0, 1, 2].map((ordinal) => kubelet.start(ordinal)));
   const rendered = objectsOf(await helm('get manifest'));
   await untilDenied(admin, 'shop');
+  await missNamespaces(admin, replicas);
   await wakeControllers(admin);
   await disturbReports(admin);
   await budget(scene, NAMESPACE);
@@ -67,6 +65,7 @@ export async function threeReplicas(outer: Scene, program: string): Promise<void
     expectSame('keys', await keysOf(scene, NAMESPACE), before);
     return undefined;
   });
+  await repair(scene, release);
   await kubelet.close();
   await postgres.stop();
 }
@@ -81,8 +80,8 @@ async function prepare({ admin }: Scene): Promise<void> {
     const stringData = { [key]: randomBytes(16).toString('hex') };
     await must(admin, 'POST', `/api/v1/namespaces/${NAMESPACE}/secrets`, { metadata: { name }, stringData });
   }
-  const tenants = { metadata: { name: 'tenants' }, data: { namespaces: 'tenant' } };
-  await must(admin, 'POST', '/api/v1/namespaces/default/configmaps', tenants);
+  await createNamespace(admin, 'platform');
+  await createList(admin);
   for (const kind of ['ServiceMonitor', 'PrometheusRule']) {
     const plural = `${kind.toLowerCase()}s`;
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };

@@ -15,7 +15,12 @@ const INGRESSES = {
 };
 
 const project = (members: object): object => ({
-  project: stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', unmapped: 'warn', ...members }),
+  project: stringify({
+    apiVersion: 'countersign.dev/v1alpha1',
+    kind: 'Project',
+    unmapped: 'warn',
+    ...members,
+  }),
 });
 const environment = (members: object): object => project({ environments: [{ name: 'a', ...members }] });
 const SPOOL = { onFailure: 'spool', spool: '/state/spool' };
@@ -30,7 +35,11 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
   ['project must be the text of a countersign.yaml', { project: 'countersign.yaml' }, project({})],
   ['parameters has no effect with a Project', { ...project({}), parameters: { a: {} } }, { project: '' }],
   ['files must not contain countersign.yaml', { files: { 'countersign.yaml': '' } }, { files: null }],
-  ['cluster is missing', project({ environments: [{ name: 'a', cluster: 'eu', enforce: 'warn' }] }), { cluster: 'eu' }],
+  [
+    'cluster is missing',
+    project({ environments: [{ name: 'a', cluster: 'eu', enforce: 'warn' }] }),
+    { cluster: 'eu' },
+  ],
   [
     'the Project names the policies "./rules"',
     {

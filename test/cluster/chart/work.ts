@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives the server a reason to use each right of the chart: owners of each kind that break a rule, and reports that need care.
+// Gives the server a reason to use each right of the chart: owners that break a rule, namespaces that are missing, and reports that need care.
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Access, call, field, list, must } from '../api.ts';
 import { OPEN_REPORTS, POLICY_REPORTS } from '../audit/reports.ts';
-import { PRIVILEGED, until } from './scene.ts';
+import type { Replica } from './kubelet.ts';
+import { PRIVILEGED, ROOT, until } from './scene.ts';
 
 const LEGACY = 'legacy';
 const pathOf = (api: string, resource: string): string => `${api}/namespaces/${LEGACY}/${resource}`;
@@ -66,4 +69,27 @@ export async function disturbReports(admin: Access): Promise<void> {
     const metadata = { name: 'left-over', labels: { [label]: 'countersign' } };
     await must(admin, 'POST', path, { apiVersion: api.replace('/apis/', ''), kind, metadata });
   }
+}
+
+const LISTS = '/api/v1/namespaces/platform/configmaps';
+
+/** Creates the list of namespaces that the Project names. */
+export const createList = (admin: Access): Promise<unknown> =>
+  must(admin, 'POST', LISTS, { metadata: { name: 'tenants' }, data: { namespaces: 'tenant' } });
+
+/** Makes the replicas ask the API server for a namespace and for a list that their watches do not have. */
+export async function missNamespaces(admin: Access, replicas: readonly Replica[]): Promise<void> {
+  const text = readFileSync(join(ROOT, 'examples/admission/allowed.json'), 'utf8');
+  const review: object = JSON.parse(text.replaceAll('"shop"', '"nowhere"'));
+  const allAnswer = (part: string): Promise<undefined> =>
+    until(`each replica answers ${part}`, async () => {
+      const answers = await Promise.all(
+        replicas.map(({ access }) => call(access, 'POST', '/v1/admit', review)),
+      );
+      return answers.every(({ message }) => message.includes(part));
+    });
+  await must(admin, 'DELETE', `${LISTS}/tenants`);
+  await allAnswer('platform/tenants');
+  await createList(admin);
+  await allAnswer('the cluster has no namespace');
 }

@@ -100,7 +100,7 @@ groups:
           summary: "The watch {{ $labels.watch }} of {{ $labels.pod }} is out of date."
           description: Check that the pod reaches the API server and has the rights of the chart.
       - alert: CountersignAuditStale
-        expr: time() - max by (namespace) (countersign_audit_last_complete_timestamp_seconds{job="countersign"}) > 3 * 300 or max by (namespace) (countersign_audit_complete{job="countersign"}) == 0 or max by (namespace) (countersign_audit_leader{job="countersign"}) == 0
+        expr: time() - max by (namespace) (countersign_audit_last_success_timestamp_seconds{job="countersign"}) > 3 * 300 or max by (namespace) (countersign_audit_complete{job="countersign"}) == 0 or max by (namespace) (countersign_audit_leader{job="countersign"}) == 0
         for: 30m
         labels: {severity: warning}
         annotations:
