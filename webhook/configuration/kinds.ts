@@ -131,9 +131,9 @@ function resourcesOf(
 }
 
 function knownResources(): readonly KindResource[] {
-  const builtIn = [...BUILT_IN_GROUPS].flatMap((group) =>
-    kindsOfGroup(group).map(({ kind }) => ({ group, kind })),
-  );
+  // No API server has served the group `extensions` since 1.22.
+  const groups = [...BUILT_IN_GROUPS].filter((group) => group !== 'extensions');
+  const builtIn = groups.flatMap((group) => kindsOfGroup(group).map(({ kind }) => ({ group, kind })));
   const custom = Object.entries(KNOWN_GROUPS).flatMap(([group, kinds]) =>
     kinds.map((kind) => ({ group, kind })),
   );

@@ -41,6 +41,8 @@ function refused(message: string, quotedName: string, namespace: string): Diagno
     'read the log and /readyz of the server; docs/recovery.md says how to switch the webhook off';
   if (said.includes(`failed calling webhook ${quotedName}`))
     return fail(`every judged request is refused: ${said}`, wayOut);
+  // A long message is left out of the error, and only a denial with many findings is that long.
+  if (message.endsWith('HTTP 403')) return answered(namespace);
   if (!said.includes(`admission webhook ${quotedName}`))
     return unknown(
       `the dry run did not get as far as the webhook: ${said}`,

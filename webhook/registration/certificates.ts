@@ -51,13 +51,15 @@ export async function openCertificates(options: CertificateOptions): Promise<Cer
   await publishBundle(directory, authorities);
   const advance: Certificates['advance'] = async (stored, use) => {
     const read = await store.read();
+    const before = current();
     authorities = read.authorities;
     const asked = stored?.annotation('renewCertificates') ?? renewal;
     if (asked !== renewal || !serves(leaf, authorities.current, now())) {
       leaf = await newLeaf(authorities.current, hosts, now());
       renewal = asked;
-      use(current());
     }
+    // The server also reports when its CAs expire.
+    if (leaf.certificatePem !== before.cert || current().caCert !== before.caCert) use(current());
     await publishBundle(directory, authorities);
     const next = authorities.next?.certificatePem;
     const step = dueStep(authorities, {

@@ -30,6 +30,12 @@ export function moveOf(own: Claim, stored: Claim | undefined, unchangedMs: numbe
   return unchangedMs >= PATIENCE_MS.ask ? { ask: { ...stored, asked: true } } : 'wait';
 }
 
+/** The claim for a new wish. It is later than the replica's claim before, even if its clock was set back. */
+export function nextClaim(before: Claim | undefined, wish: string, now: Date): Claim {
+  const sinceMs = Math.max(now.getTime(), before === undefined ? 0 : Date.parse(before.since) + 1);
+  return { wish, since: new Date(sinceMs).toISOString() };
+}
+
 /** Reads the annotation. A missing or damaged one is no claim. */
 export function claimOf(text: string | undefined): Claim | undefined {
   try {

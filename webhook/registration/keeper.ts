@@ -12,7 +12,7 @@ import {
 } from '../configuration/model.ts';
 import type { PolicyScope } from '../configuration/scope.ts';
 import type { Log, LogEvent } from '../log.ts';
-import { type Claim, claimOf, moveOf } from './claim.ts';
+import { type Claim, claimOf, moveOf, nextClaim } from './claim.ts';
 import { openStopwatch } from './stopwatch.ts';
 import type { ConfigurationChange, StoredConfiguration } from './stored.ts';
 
@@ -57,7 +57,12 @@ export function openKeeper(options: KeeperOptions): Keeper {
   const about = { event: 'registration', configuration: settings.name } as const;
   let own: Claim | undefined;
   let served: { readonly kinds: readonly KindResource[]; readonly atMs: number } | undefined;
+  let written: { readonly sent: unknown; readonly kept: unknown } | undefined;
   let repairs: readonly number[] = [];
+
+  /** An API server may change what it is sent: versions before 1.28 drop the match conditions. Sending it again would not help. */
+  const holds = ({ webhooks: kept }: StoredConfiguration, sent: unknown): boolean =>
+    isDeepStrictEqual(kept, sent) || isDeepStrictEqual({ sent, kept }, written);
 
   /** Asks for the cluster's kinds before each write, so that a replica never removes a kind that another one has just found. */
   async function wanted(stored: StoredConfiguration, { scope, authorities }: Loaded) {
@@ -67,7 +72,7 @@ export function openKeeper(options: KeeperOptions): Keeper {
     };
     const known =
       served !== undefined && elapsedMs() - served.atMs < DISCOVERY_MS ? built(served.kinds) : undefined;
-    if (known !== undefined && isDeepStrictEqual(stored.webhooks, known.webhooks)) return known;
+    if (known !== undefined && holds(stored, known.webhooks)) return known;
     served = { kinds: await discover(), atMs: elapsedMs() };
     return built(served.kinds);
   }
@@ -76,7 +81,7 @@ export function openKeeper(options: KeeperOptions): Keeper {
     const { configuration, webhooks } = await wanted(stored, loaded);
     sayOfKinds(kindsEvent(configuration));
     const annotations = { claim: JSON.stringify(claim), recordKey: loaded.recordKey };
-    const isSame = isDeepStrictEqual(stored.webhooks, webhooks);
+    const isSame = holds(stored, webhooks);
     options.onCompared(isSame);
     const isAnnotated =
       stored.annotation('claim') === annotations.claim &&
@@ -96,7 +101,9 @@ export function openKeeper(options: KeeperOptions): Keeper {
       });
       return 'waiting';
     }
-    if (await stored.patch({ annotations, webhooks })) {
+    const kept = await stored.patch({ annotations, webhooks });
+    if (kept !== undefined) {
+      written = { sent: webhooks, kept };
       repairs = [...repairs, elapsedMs()];
       options.log({ level: 'info', ...about, result: 'written', rules: configuration.rules.length });
     }
@@ -105,21 +112,9 @@ export function openKeeper(options: KeeperOptions): Keeper {
 
   return async (stored, loaded) => {
     const wish = wishOf(options, loaded);
-    if (own?.wish !== wish) own = { wish, since: options.now().toISOString() };
+    if (own?.wish !== wish) own = nextClaim(own, wish, options.now());
     if (loaded.authorities.next !== undefined && stored.annotation('renewCa') !== undefined)
       return patch(stored, { annotations: { renewCa: null } });
-    const reason = stored.annotation('off');
-    if (reason !== undefined) {
-      options.onCompared(false);
-      say({
-        level: 'warn',
-        ...about,
-        result: 'off',
-        message: 'the webhook is switched off: nothing is judged',
-        reason,
-      });
-      return stored.webhooks.length === 0 ? 'settled' : patch(stored, { webhooks: [] });
-    }
     const text = stored.webhooks.length === 0 ? undefined : stored.annotation('claim');
     const move = moveOf(own, claimOf(text), unchanged(text));
     if (move !== 'wait' && 'write' in move) return write(stored, move.write, loaded);

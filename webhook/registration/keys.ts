@@ -36,11 +36,14 @@ export function openSharedKeys(
     if (shared !== undefined) await createFile(ledgerFile, shared);
   };
   const keep = async (): Promise<void> => {
-    const recordKey = inUse;
-    if (recordKey !== undefined) await secret.share(RECORD_KEY, async () => recordKey);
-    if (url === undefined) return;
-    const own = await readText(ledgerFile);
-    await (own === undefined ? fetchLedgerKey() : secret.share(LEDGER_KEY, async () => own));
+    const content = await secret.read();
+    const ledgerKey = url === undefined ? undefined : await readText(ledgerFile);
+    for (const [name, own] of [
+      [RECORD_KEY, inUse],
+      [LEDGER_KEY, ledgerKey],
+    ] as const)
+      if (own !== undefined && content.member(name) === undefined) await secret.share(name, async () => own);
+    if (url !== undefined) await fetchLedgerKey();
   };
   return {
     keep,

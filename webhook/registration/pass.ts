@@ -57,6 +57,19 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
     return 'stale';
   }
 
+  /** A server that is not ready obeys too, because it may be the reason for the switch. */
+  async function onOff(name: string, stored: StoredConfiguration): Promise<Progress> {
+    options.onCompared(false);
+    const [message, reason = ''] = [
+      'the webhook is switched off, so nothing is judged',
+      stored.annotation('off'),
+    ];
+    say({ level: 'warn', event: 'registration', configuration: name, result: 'off', message, reason });
+    if (stored.webhooks.length === 0) return 'settled';
+    await stored.patch({ webhooks: [] });
+    return 'stale';
+  }
+
   const isReachable = (stored: StoredConfiguration, readyMs: number): boolean =>
     stored.webhooks.length > 0 || 'url' in settings.target || readyMs >= ENDPOINTS_MS;
 
@@ -71,13 +84,13 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
     const authorities = await certificates.advance(stored, server.useCertificate);
     const loaded = options.loaded();
     if (authorities === undefined) return 'stale';
+    if (stored?.annotation('off') !== undefined) return onOff(settings.name, stored);
     if (loaded === undefined || !server.isReady()) return 'waiting';
     if (stored === undefined) return onMissing(settings.name);
     say(undefined);
     if (!isReachable(stored, readyMs)) return 'waiting';
     const progress = await keeper(stored, { ...loaded, authorities });
-    const isChanging =
-      (authorities.next ?? authorities.previous) !== undefined && stored.annotation('off') === undefined;
+    const isChanging = (authorities.next ?? authorities.previous) !== undefined;
     return progress === 'settled' && isChanging ? 'waiting' : progress;
   };
 }

@@ -31,8 +31,8 @@ export interface StoredConfiguration {
   /** The CAs that the first webhook trusts, in PEM. */
   readonly caBundle: string;
   annotation(name: AnnotationName): string | undefined;
-  /** Resolves with false if the object has changed or was deleted since it was read. */
-  patch(change: ConfigurationChange): Promise<boolean>;
+  /** Resolves with the webhooks as they were stored, or with undefined if the object has changed or was deleted since it was read. */
+  patch(change: ConfigurationChange): Promise<readonly unknown[] | undefined>;
 }
 
 /** Reads the configuration; undefined if it is missing. Rejects with {WebhookError} CLUSTER_* */
@@ -57,13 +57,13 @@ export async function readConfiguration(
         annotations: annotationsOf(change),
       };
       const body = { metadata, webhooks: change.webhooks };
-      const { status } = await api.ask({
+      const answer = await api.ask({
         method: 'PATCH',
         path,
         body,
         contentType: 'application/merge-patch+json',
       });
-      return status < 300;
+      return answer.status < 300 ? listAt(answer.value, 'webhooks') : undefined;
     },
   };
 }

@@ -11,6 +11,7 @@ import {
   disagreement,
   firstRules,
   lateChanges,
+  statusUpdates,
   writeProject,
 } from '../registration/rules.ts';
 import { install, type Scene } from '../registration/scene.ts';
@@ -37,11 +38,13 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   ];
   const flags = flagsFor(writeProject(scene, 'project'));
   const replicas = await adoption(scene, flags);
-  balancer.use(replicas.map(({ port }) => port));
+  const ports = replicas.map(({ port }) => port);
+  balancer.use(ports);
   await firstRules(scene, flags);
   await changeClusterAndPolicies(scene);
   await rotations(scene, balancer, replicas);
   await lateChanges(scene);
+  await statusUpdates(scene, balancer, ports);
   await slowReplica(scene, replicas);
   await wrongOrder(scene, balancer, replicas);
   await damage(scene);

@@ -6,9 +6,11 @@ import { type Access, call, field, kubectl, must, run } from '../api.ts';
 import { lease, PATHS, pod } from '../checks/objects.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { LAUNCHER, type Serve } from '../serve.ts';
+import type { Balancer } from './balancer.ts';
 import {
   CONFIGURATION,
   isDenied,
+  isUnanswered,
   put,
   type Scene,
   sentResources,
@@ -169,6 +171,44 @@ export async function lateChanges({ admin, tally }: Scene): Promise<void> {
           await call(admin, 'POST', '/apis/sea.example/v1/namespaces/shop/octopodes?dryRun=All', octopus),
         ),
       );
+    },
+  );
+}
+
+export async function statusUpdates(
+  { admin, tally }: Scene,
+  balancer: Balancer,
+  ports: readonly number[],
+): Promise<void> {
+  await tally.check(
+    'the status of a custom kind can be written without the webhook, but nothing with it',
+    async () => {
+      const path = '/apis/sea.example/v1/namespaces/shop/octopodes';
+      await must(admin, 'POST', path, {
+        apiVersion: 'sea.example/v1',
+        kind: 'Octopus',
+        metadata: { name: 'paul' },
+        spec: { arms: 8 },
+      });
+      balancer.use([]);
+      await balancer.disconnect();
+      const status = { phase: 'Asleep' };
+      const patches = [
+        { status },
+        { status, spec: { arms: 9 } },
+        { status, spec: null },
+        { status, metadata: { labels: { a: 'b' } } },
+      ];
+      const answers = await Promise.all(
+        patches.map((patch) => call(admin, 'PATCH', `${path}/paul?dryRun=All`, patch)),
+      );
+      balancer.use(ports);
+      expectSame(
+        'sent',
+        answers.map((answer) => isUnanswered(answer) || answer.status),
+        [200, true, true, true],
+      );
+      return undefined;
     },
   );
 }

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cases that the cluster suite does not set up.
+import { describe, expect, it } from '@jest/globals';
+import { configurationOf, webhookOf } from '../../webhook/configuration/model.ts';
+import { casOf, registrationOf, rulesOf } from '../../webhook/diagnosis/configuration.ts';
+import type { Diagnosis } from '../../webhook/diagnosis/index.ts';
+import { namespacesOf } from '../../webhook/diagnosis/namespaces.ts';
+import { probe } from '../../webhook/diagnosis/probe.ts';
+import { namespaceOfDatabase, replicasOf } from '../../webhook/diagnosis/server.ts';
+import { WebhookError } from '../../webhook/error.ts';
+import { newCa } from '../../webhook/identity.ts';
+import type { StoredConfiguration } from '../../webhook/registration/stored.ts';
+
+const settings = { name: 'countersign', target: { url: 'https://gate.example' }, exempt: [], kinds: [] };
+const wanted = configurationOf(settings, { kinds: [], namespaceLabels: [] }, []);
+const WEBHOOK = webhookOf(wanted, '');
+
+const stored = (change: object, caBundle = ''): StoredConfiguration => ({
+  webhooks: [{ ...WEBHOOK, ...change }],
+  caBundle,
+  annotation: () => undefined,
+  patch: async () => undefined,
+});
+const said = ({ result, message }: Diagnosis): string => `${result}: ${message}`;
+
+describe('the examination of a configuration', () => {
+  it('fails if the configuration ignores failures', () => {
+    expect(said(registrationOf('a', stored({ failurePolicy: 'Ignore' })))).toBe(
+      'fail: the ValidatingWebhookConfiguration "a" allows every request that the webhook does not answer',
+    );
+  });
+
+  it('follows the CA to its end', async () => {
+    const { certificatePem } = await newCa(new Date('2027-01-01'));
+    expect(
+      ['2036-10-01', '2036-10-03', '2037-01-01'].map((day) =>
+        said(casOf(stored({}, certificatePem), new Date(day))),
+      ),
+    ).toEqual([
+      'ok: the CA is valid until 2036-12-31',
+      'warn: the CA expires on 2036-12-31',
+      'fail: no certificate in the caBundle is valid today',
+    ]);
+    expect(said(casOf(stored({}, 'damaged'), new Date(0)))).toBe('fail: the caBundle holds no certificate');
+  });
+
+  it.each([
+    [{}, 'ok: the rules and match conditions are current'],
+    [
+      { rules: WEBHOOK.rules.filter(({ apiGroups }) => apiGroups[0] !== 'batch') },
+      'fail: the API server does not send cronjobs.batch, jobs.batch, so no rule judges them',
+    ],
+    [
+      { rules: [{ apiGroups: ['*'], resources: ['*/*'], operations: ['*'] }] },
+      'fail: the rules include events, leases, nodes, nodes/status, pods/binding, pods/status, secrets, which must never depend on the webhook',
+    ],
+    [
+      { matchConditions: WEBHOOK.matchConditions.slice(1) },
+      `warn: 1 of ${wanted.conditions.length} match conditions are missing or outdated, so some work of Kubernetes stops while the webhook is down`,
+    ],
+  ])('compares the rules (%#)', (change, result) => {
+    expect(rulesOf(stored(change), wanted).map(said)).toEqual([result]);
+  });
+
+  it("fails if the webhook's own namespace is judged, and warns of namespaces that are denied", () => {
+    const project = { environments: [], policies: [], unmapped: 'deny', digest: '' } as const;
+    const all = ['gate', 'kube-public'];
+    expect(namespacesOf({ all, judged: new Set(all), own: 'gate', project }).map(said)).toEqual([
+      'fail: the webhook judges gate, so the cluster cannot bring the webhook back',
+      'warn: every change is denied in namespaces without an environment: gate',
+    ]);
+  });
+});
+
+describe('the examination of the path', () => {
+  it.each([
+    [403, 'admission webhook "admit.countersign.dev" denied the request: no', 'ok'],
+    [403, undefined, 'ok'],
+    [500, 'admission webhook "admit.countersign.dev" denied the request: NOT_READY', 'fail'],
+    [500, 'failed calling webhook "other.example"', 'unknown'],
+  ])('reads HTTP %d %j as %s', async (status, message, result) => {
+    const text = `the API server refused "/": HTTP ${status}${message === undefined ? '' : `: ${JSON.stringify(message)}`}`;
+    const ask = () => Promise.reject(new WebhookError('CLUSTER_REFUSED', text));
+    expect((await probe({ ask }, WEBHOOK, 'default')).result).toBe(result);
+  });
+
+  const pod = (nodeName: string, status = 'True') => ({
+    spec: { nodeName },
+    status: { conditions: [{ type: 'Ready', status }] },
+  });
+
+  it.each([
+    [undefined, 'fail: the service a/b is missing'],
+    [[pod('one', 'False')], 'fail: the service a/b has no ready pod'],
+    [[pod('one'), pod('two', 'False')], 'warn: only 1 of 2 replicas are ready'],
+    [[pod('one'), pod('one')], 'warn: all 2 replicas run on one node'],
+    [[pod('one'), pod('two')], 'ok: 2 replicas are ready on 2 nodes'],
+  ])('counts the replicas (%#)', (pods, result) => {
+    expect(said(replicasOf(pods, 'a/b'))).toBe(result);
+  });
+
+  it.each([
+    ['db', 'gate'],
+    ['db.data', 'data'],
+    ['db-0.db.data.svc.cluster.local.:5432', 'data'],
+    ['192.0.2.7', 'data'],
+    ['db.example.org', undefined],
+  ])('finds the database %s in %s', async (host, namespace) => {
+    const items = [
+      { metadata: { namespace: 'gate', name: 'db' } },
+      { metadata: { namespace: 'data', name: 'db' }, spec: { clusterIPs: ['192.0.2.7'] } },
+    ];
+    const ask = async () => ({ status: 200, value: { items }, bytes: new Uint8Array() });
+    expect(await namespaceOfDatabase({ ask }, `postgres://user@${host}/ledger`, 'gate')).toBe(namespace);
+  });
+});

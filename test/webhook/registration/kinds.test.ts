@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+import { describe, expect, it } from '@jest/globals';
+import { kindsNamedBy } from '../../../engine/policy/reads/kinds.ts';
+import type { Entry, Rule } from '../../../engine/policy/rule.ts';
+import { readRegoSources, withoutTests } from '../../../engine/policy/sources.ts';
+import type { RegoAnnotation, RegoSource } from '../../../engine/toolchain/rego.ts';
+import { discoverKinds } from '../../../webhook/configuration/discovery.ts';
+import {
+  judgedKind,
+  type KindResource,
+  kindNamed,
+  resolveKinds,
+} from '../../../webhook/configuration/kinds.ts';
+
+/** The kinds that the rules in some packages name. */
+function named(
+  sources: readonly RegoSource[],
+  rules: RegExp,
+  more: Partial<Rule> = {},
+  annotations: readonly RegoAnnotation[] = [],
+): readonly string[] {
+  const modules = sources.map(({ file, text }) => ({
+    file,
+    package: /^package (\S+)/m.exec(text)?.[1] ?? '',
+    rules: [],
+    annotations,
+    imports: [],
+    builtins: [],
+  }));
+  const entries = modules
+    .filter((module) => rules.test(module.package))
+    .map(
+      ({ package: code }): Entry => ({
+        key: code,
+        path: [...code.split('.'), 'deny'],
+        effect: 'fail',
+        rule: { code, style: 'conftest', title: '', severity: 'low', controls: [], ...more },
+      }),
+    );
+  return kindsNamedBy(entries, modules, sources);
+}
+
+const main = (body: string): RegoSource => ({ file: 'main.rego', text: `package main\n${body}` });
+
+/** The further resources for some kinds, and the kinds that are left out. */
+function resolved(names: readonly string[], served: readonly KindResource[] = []) {
+  const { rules, ...rest } = resolveKinds(
+    names.flatMap((name) => kindNamed(name) ?? []),
+    served,
+  );
+  return { sent: rules.map(({ groups, resources }) => `${groups}: ${resources.join(' ')}`), ...rest };
+}
+
+describe('the kinds that rules name', () => {
+  it.each([
+    ['input.kind == "Ant"', ['Ant']],
+    ['"Ant" = input["kind"]', ['Ant']],
+    ['input.object.kind in {"Ant",\n"Bee"}', ['Ant', 'Bee']],
+    ['input.request.kind.kind == "Ant"', ['Ant']],
+    ['input.review.object.kind == "Ant"', ['Ant']],
+    ['object.get(input, "kind", "") == "Ant"', ['Ant']],
+    ['kinds := ["Ant", "Bee"]; input.kind == kinds[_]', ['Ant', 'Bee']],
+    ['kinds := {"Ant"}; kinds[input.kind]', ['Ant']],
+    ['some kind in ["Ant"]; kind == input.kind', ['Ant']],
+    ['item := input.review.object; name := item.kind; name == "Ant"', ['Ant']],
+    ['input.kind != "Ant"', []],
+    ['input.subjects[_].kind == "User"; input.roleRef.kind == "Role"; subject.kind == "Group"', []],
+    ['input.spec.type == "Ant" # input.kind == "Bee"', []],
+  ])('are found in %j', (body, kinds) => {
+    expect(named([main(`deny if {\n${body}\n}`)], /main/)).toEqual(kinds);
+  });
+
+  it('include those of the libraries that the rules use, and of no other', () => {
+    const sources = [
+      main('import data.lib.kube\ndeny if kube.kind == "Ant"\ndeny if kube.is_bee'),
+      { file: 'kube.rego', text: 'package lib.kube\nkind := input.kind\nis_bee if kind == "Bee"' },
+      { file: 'other.rego', text: 'package lib.other\nis_cat if input.kind == "Cat"' },
+    ];
+    expect(named(sources, /main/)).toEqual(['Ant', 'Bee']);
+  });
+
+  it('include those of the metadata, unless the rule is only for pipelines', () => {
+    const annotations = [
+      { scope: 'package', path: 'data.main', line: 1, custom: { kinds: ['Ant.zoo.example'] } },
+    ];
+    expect(named([main('')], /main/, {}, annotations)).toEqual(['Ant.zoo.example']);
+    expect(named([main('')], /main/, { actsAt: 'check' }, annotations)).toEqual([]);
+  });
+
+  it('are all known without a cluster, for the shipped rules', () => {
+    const shipped = withoutTests(
+      ['policies/rules', 'policies/lib'].flatMap((folder) => readRegoSources(folder)),
+    );
+    expect(resolved(named(shipped, /^countersign\.rules\./))).toEqual({
+      sent: [
+        'argoproj.io: applications applicationsets appprojects',
+        'bitnami.com: sealedsecrets',
+        'gateway.networking.k8s.io: gateways grpcroutes httproutes listenersets tlsroutes',
+        'gateway.networking.x-k8s.io: xlistenersets',
+        'helm.toolkit.fluxcd.io: helmreleases',
+        'image.toolkit.fluxcd.io: imagerepositories',
+        'kustomize.toolkit.fluxcd.io: kustomizations',
+        'networking.istio.io: destinationrules gateways',
+        'notification.toolkit.fluxcd.io: receivers',
+        'route.openshift.io: routes',
+        'security.istio.io: peerauthentications',
+        'source.toolkit.fluxcd.io: buckets gitrepositories helmrepositories ocirepositories',
+      ],
+      unknown: [],
+      refused: ['Secret'],
+    });
+  });
+});
+
+describe('the resources of kinds', () => {
+  const served = [
+    { group: 'iam.example', kind: 'Role', resource: 'roles' },
+    { group: 'a.example', kind: 'Mouse', resource: 'mice' },
+    { group: 'b.example', kind: 'Mouse', resource: 'mouses' },
+    { group: 'cilium.io', kind: 'CiliumNode', resource: 'ciliumnodes' },
+  ];
+
+  it.each([
+    [['Role'], []],
+    [['Role.iam.example'], ['iam.example: roles']],
+    [['Mouse'], ['a.example: mice', 'b.example: mouses']],
+    [['Mouse.b.example'], ['b.example: mouses']],
+    [
+      ['Endpoints', 'StorageClass', 'Namespace'],
+      [': endpoints namespaces', 'storage.k8s.io: storageclasses'],
+    ],
+  ])('%j are %j', (names, sent) => {
+    expect(resolved(names, served)).toEqual({ sent, unknown: [], refused: [] });
+  });
+
+  it('never include what a cluster needs in order to recover', () => {
+    const refused = [
+      'CiliumNode',
+      'Event',
+      'Lease',
+      'Node',
+      'Secret',
+      'TokenReview',
+      'ValidatingWebhookConfiguration',
+    ];
+    expect(resolved([...refused, 'Yeti'], served)).toEqual({ sent: [], unknown: ['Yeti'], refused });
+  });
+
+  it.each([
+    ['pods', 'must be KIND or KIND.GROUP'],
+    ['Lease', 'names a kind that is never sent to the webhook'],
+  ])('refuse --judge-kind %s', (text, message) => {
+    expect(() => judgedKind(text)).toThrow(`--judge-kind "${text}" ${message}`);
+  });
+
+  it('come from each group of an old API server, even if one group is down', async () => {
+    const group = (name: string) => ({ name, versions: [{ groupVersion: `${name}/v1` }] });
+    const resources = [
+      { name: 'mice', kind: 'Mouse', verbs: ['create'] },
+      { name: 'mice/scale', kind: 'Scale', verbs: ['create'] },
+      { name: 'metrics', kind: 'Metric', verbs: ['get'] },
+    ];
+    const ask = async ({ path }: { path: string }) => {
+      if (path.includes('down')) throw new Error('unavailable');
+      return {
+        value:
+          path === '/apis'
+            ? { kind: 'APIGroupList', groups: [group('down'), group('a.example')] }
+            : { resources },
+      };
+    };
+    expect(await discoverKinds({ ask })).toEqual([served[1]]);
+  });
+});
