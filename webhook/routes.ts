@@ -41,7 +41,7 @@ export function createRoutes(frame: RoutesFrame): RequestListener {
   });
   app.use((request, response) => {
     const message = `no endpoint accepts ${JSON.stringify(request.method)} at this path`;
-    const hint = 'POST /v1/admit receives admissions; docs/webhook.md lists the other paths';
+    const hint = 'POST /v1/admit receives admissions; docs/monitoring.md lists the other paths';
     refuse(response, { code: 'REQUEST_PATH', message, hint });
   });
   // Express recognises an error handler by its four parameters.

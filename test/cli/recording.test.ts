@@ -90,6 +90,7 @@ describe('a server whose ledger goes away', () => {
     expect(await recording.record(statement('b'))).toEqual({ recordId: 'spooled-1' });
     expect(await recording.record(statement('c'))).toEqual({ recordId: 'spooled-2' });
     expect(recording.trouble()).toEqual([]);
+    expect(recording.lags()['spool']?.records).toBe(2);
     renameSync(join(state, 'away'), join(state, 'ledger.sqlite3'));
     await recording.close();
     expect(await namesIn(state)).toEqual(['a', 'b', 'c']);

@@ -280,6 +280,8 @@ describe('a server that publishes', () => {
     while (!existsSync(file)) await new Promise((wake) => setTimeout(wake, 5));
     await append(5);
     await publishing.stop();
+    // One destination has refused every checkpoint, so all records wait.
+    expect(publishing.lag().records).toBe(Number(readFileSync(file, 'utf8').split('\n')[1]));
     expect(readFileSync(file, 'utf8')).toBe((await records('checkpoint')).out);
     expect(JSON.parse(err.split('\n')[0] ?? '')).toEqual({
       level: 'warn',

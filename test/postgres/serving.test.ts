@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { generateKeyPair } from '../../attest/index.ts';
+import { openDatabaseProbe } from '../../attest/ledger/postgres/probe.ts';
 import { logOf } from '../../cli/io.ts';
 import { keyOf } from '../../project/keys.ts';
 import { openRecording } from '../../webhook/recording/recording.ts';
@@ -27,6 +28,26 @@ const statement = (id: string, verdict = 'allow'): string =>
   statementText({ predicate: { id, verdict, time: '2026-11-24T12:00:00Z' } });
 
 suite('a server with its ledger in PostgreSQL', () => {
+  it('measures the ledger, and finds a database that has become read-only', async () => {
+    const url = await server.database();
+    const options = { ...key, now: () => new Date(), log: () => undefined };
+    const recording = await openRecording({ state: folders.make(), url }, options);
+    await recording.record(statement('a'));
+    expect(await recording.storage.ledger(false)).toBeUndefined();
+    expect(recording.growth()).toEqual({
+      records: 1,
+      bytes: expect.any(Number),
+      freeBytes: expect.any(Number),
+    });
+    await recording.close();
+    const probe = openDatabaseProbe(`${url}?options=-c%20default_transaction_read_only%3Don`, 30_000);
+    await expect(probe.measure()).rejects.toMatchObject({
+      code: 'LEDGER_UNAVAILABLE',
+      message: 'the database of the ledger is read-only',
+    });
+    await probe.close();
+  });
+
   it('spools while the database is down, and brings all in, in order', async () => {
     const url = await server.database();
     const [state, spool] = [folders.make(), folders.make()];

@@ -27,10 +27,7 @@ export interface Answered {
 export function phasesOf(
   { arrivedMs, readMs }: Pick<Received, 'arrivedMs' | 'readMs'>,
   handledMs: number,
-  {
-    phases: took = {},
-    judging,
-  }: Pick<Outcome, 'phases'> & { readonly judging?: Omit<Phase, 'name'> | undefined },
+  { phases: took = {}, judging }: Pick<Outcome, 'phases' | 'judging'>,
 ): readonly Phase[] {
   const phases: Phase[] = [];
   let atMs = arrivedMs;

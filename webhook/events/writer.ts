@@ -28,6 +28,8 @@ const LIMITS = {
   forgetMs: 600_000,
   /** The number of events that are remembered. */
   most: 1_000,
+  /** The share of one namespace, so that one busy controller does not crowd out the events of others. */
+  mostInNamespace: 100,
 };
 
 export function openEventWriter(options: EventOptions): EventWriter {
@@ -36,17 +38,37 @@ export function openEventWriter(options: EventOptions): EventWriter {
   const entries = new Map<string, CountedEvent>();
   const stopping = new AbortController();
   const { signal } = stopping;
+  const inNamespace = new Map<string | undefined, number>();
   let running: Promise<void> | undefined;
   let toldMs = -Infinity;
 
   async function run(): Promise<void> {
     while (entries.size > 0 && !signal.aborted) {
       await sleep(limits.pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
-      const entry = nextOf(entries, limits);
+      forgetOld();
+      const entry = nextOf(entries.values(), limits.repeatMs);
       if (entry !== undefined && !signal.aborted) await attempt(entry);
     }
     running = undefined;
   }
+
+  function forgetOld(): void {
+    const beforeMs = performance.now() - limits.forgetMs;
+    for (const [key, { count, tried, triedMs, occurrence }] of entries) {
+      if (count > tried || triedMs >= beforeMs) continue;
+      entries.delete(key);
+      tally(occurrence.regarding.namespace, -1);
+    }
+  }
+
+  function tally(namespace: string | undefined, change: number): void {
+    const next = (inNamespace.get(namespace) ?? 0) + change;
+    if (next === 0) inNamespace.delete(namespace);
+    else inNamespace.set(namespace, next);
+  }
+
+  const hasRoom = (namespace: string | undefined): boolean =>
+    entries.size < limits.most && (inNamespace.get(namespace) ?? 0) < limits.mostInNamespace;
 
   async function attempt(entry: CountedEvent): Promise<void> {
     Object.assign(entry, { tried: entry.count, triedMs: performance.now() });
@@ -68,8 +90,10 @@ export function openEventWriter(options: EventOptions): EventWriter {
       const key = [namespace, kind, name, uid, occurrence.reason, occurrence.topic].join('\n');
       const known = entries.get(key);
       if (known !== undefined) Object.assign(known, { occurrence, last: now(), count: known.count + 1 });
-      else if (isUrgent || entries.size < limits.most) entries.set(key, eventOf(occurrence, isUrgent, now()));
-      else count('dropped');
+      else if (isUrgent || hasRoom(namespace)) {
+        entries.set(key, eventOf(occurrence, isUrgent, now()));
+        tally(namespace, 1);
+      } else count('dropped');
       running ??= run();
     },
     async stop() {
@@ -79,17 +103,12 @@ export function openEventWriter(options: EventOptions): EventWriter {
   };
 }
 
-/** Forgets old events. Returns the one to write: an urgent one, or else the one whose last write is oldest. */
-function nextOf(
-  entries: Map<string, CountedEvent>,
-  { repeatMs, forgetMs }: typeof LIMITS,
-): CountedEvent | undefined {
-  const nowMs = performance.now();
+/** The event to write next: an urgent one, or else the one whose last write is oldest. */
+function nextOf(entries: Iterable<CountedEvent>, repeatMs: number): CountedEvent | undefined {
+  const beforeMs = performance.now() - repeatMs;
   let next: CountedEvent | undefined;
-  for (const [key, entry] of entries) {
-    const isNews = entry.count > entry.tried;
-    if (!isNews && nowMs - entry.triedMs > forgetMs) entries.delete(key);
-    if (!isNews || nowMs - entry.triedMs < repeatMs) continue;
+  for (const entry of entries) {
+    if (entry.count === entry.tried || entry.triedMs > beforeMs) continue;
     if (entry.isUrgent) return entry;
     if (next === undefined || entry.triedMs < next.triedMs) next = entry;
   }

@@ -25,6 +25,8 @@ export interface HealthCheck {
 
 /** A failure that no probe shows counts this long. Without traffic, nothing else could end it. */
 const REMEMBER_MS = 10_000;
+/** Longer than the time limits of the database's probe. A call to a disk has no limit of its own. */
+const PROBE_MS = 8_000;
 
 /**
  * @param keepsInputs whether the current policies store inputs for replay
@@ -39,9 +41,12 @@ export function openHealthCheck(
   const failures = new Map<Part, { readonly reason: string; readonly atMs: number }>();
   const probedBad = new Set<Part>();
   const probes: Readonly<Record<Part, Probe>> = {
-    ledger: async (isSuspect) => (await storage.ledger(isSuspect)) ?? spool?.cause(),
-    inputs: async (isSuspect) => (keepsInputs() ? storage.inputs(isSuspect) : undefined),
-    spool: async (isSuspect) => spool?.probe(isSuspect),
+    ledger: inTime(async (isSuspect) => (await storage.ledger(isSuspect)) ?? spool?.cause(), 'the ledger'),
+    inputs: inTime(
+      async (isSuspect) => (keepsInputs() ? storage.inputs(isSuspect) : undefined),
+      'the disk of the stored inputs',
+    ),
+    spool: inTime(async (isSuspect) => spool?.probe(isSuspect), 'the disk of the spool'),
     // Each signature of a KMS costs money, so only real records test the key.
     key: async () => undefined,
   };
@@ -73,6 +78,19 @@ export function openHealthCheck(
       const hasPlace = !troubles.has('ledger') || (spool !== undefined && !troubles.has('spool'));
       return { troubles, canRecord: hasPlace && !troubles.has('inputs') && !troubles.has('key') };
     },
+  };
+}
+
+/** Limits the time of a probe. One that still hangs is not started again, because each call would occupy another thread of the system. */
+export function inTime(probe: Probe, what: string, withinMs = PROBE_MS): Probe {
+  let running: ReturnType<Probe> | undefined;
+  return async (isSuspect) => {
+    running ??= probe(isSuspect).finally(() => {
+      running = undefined;
+    });
+    const late = Promise.withResolvers<string>();
+    const timer = setTimeout(() => late.resolve(`${what} does not answer`), withinMs).unref();
+    return Promise.race([running, late.promise]).finally(() => clearTimeout(timer));
   };
 }
 

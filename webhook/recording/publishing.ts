@@ -41,9 +41,15 @@ export function startPublishing(
   }
 
   const tell = (message: string): void => log({ level: 'warn', event: 'checkpoint', message });
-  // Each run waits for the previous one.
+  // Each run waits for the previous one. Only one waits, or runs would pile up while the ledger or a destination is slow.
+  let isWaiting = false;
   const next = (): void => {
-    running = running.then(publish).catch((error: unknown) => tell(messageOf(error)));
+    if (isWaiting) return;
+    isWaiting = true;
+    running = running.then(() => {
+      isWaiting = false;
+      return publish().catch((error: unknown) => tell(messageOf(error)));
+    });
   };
   const timer = setInterval(next, everyMs);
   timer.unref();

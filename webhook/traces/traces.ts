@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns answered admissions into spans. They are made after the answer from its times, so no context travels with a request.
 import type { Answered } from '../admission/answered.ts';
-import { failureEvent, type Log } from '../log.ts';
+import { framesOf, type Log } from '../log.ts';
 import type { TracedRequest } from './sdk.ts';
 import { traceSettings } from './settings.ts';
 
@@ -39,7 +39,10 @@ export async function openTraces({ env, version, replica, log }: TraceOptions): 
     log({ level: 'info', event: 'traces', message: `traces are exported by ${settings.protocol}` });
     return { add: (answered) => tracer.add(requestOf(answered)), close: tracer.close };
   } catch (error) {
-    log(failureEvent(error, { about: 'traces' }));
+    // The message of the error may quote a header, which is a secret.
+    const message =
+      'traces are off: the exporter did not start; check OTEL_EXPORTER_OTLP_HEADERS and its other variables';
+    log({ level: 'warn', event: 'traces', message, ...framesOf(error) });
     return undefined;
   }
 }

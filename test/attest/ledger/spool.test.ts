@@ -187,6 +187,7 @@ describe('a spool', () => {
     const at = place();
     const spool = spoolOf(at, { maxBytes: 100_000 });
     at.weather.trouble = 'LEDGER_UNAVAILABLE';
+    expect([spool.isFull(), spool.waitedMs()]).toEqual([false, 0]);
     let taken = 0;
     let failure: unknown;
     for (; failure === undefined && taken < 100; )
@@ -198,7 +199,10 @@ describe('a spool', () => {
       );
     expect(failure).toMatchObject({ name: 'AttestError', code: 'LEDGER_FULL' });
     expect(taken).toBeGreaterThan(5);
+    expect([spool.isFull(), spool.waitedMs() > 0]).toEqual([true, true]);
     delete at.weather.trouble;
+    await spool.drain();
+    expect([spool.isFull(), spool.waitedMs()]).toEqual([false, 0]);
     await spool.close();
     expect(await namesIn(at.ledger)).toEqual(Array.from({ length: taken }, (_, index) => String(index)));
   });

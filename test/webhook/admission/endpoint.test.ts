@@ -466,7 +466,7 @@ describe('the endpoint alone', () => {
 describe('a request that is not an admission', () => {
   const error = (code: string, message: string, hint: string): string =>
     JSON.stringify({ error: { code, message, hint } });
-  const path = 'POST /v1/admit receives admissions; docs/webhook.md lists the other paths';
+  const path = 'POST /v1/admit receives admissions; docs/monitoring.md lists the other paths';
   const type = 'send JSON with the header content-type: application/json';
   it.each([
     [

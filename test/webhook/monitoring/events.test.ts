@@ -151,6 +151,17 @@ describe('the writer of events', () => {
     ]);
   });
 
+  it('keeps room for other namespaces, and has room again when an event is forgotten', async () => {
+    const { writer, results, counted } = opened(() => 201, { mostInNamespace: 1, forgetMs: 0 });
+    for (const name of ['a', 'b']) writer.add(about(name));
+    writer.add({ ...about('c'), regarding: { ...POD, namespace: 'other' } });
+    await counted(3);
+    writer.add(about('b'));
+    await counted(4);
+    await writer.stop();
+    expect(results).toEqual(['dropped', 'written', 'written', 'written']);
+  });
+
   it('counts each failure and logs the first', async () => {
     const { writer, results, lines, counted } = opened(() => {
       throw new WebhookError('CLUSTER_UNAVAILABLE', 'no answer');

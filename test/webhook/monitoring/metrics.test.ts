@@ -1,12 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts by rule, phases and lags, and that the manual names every metric.
-import { readFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { openBacklog } from '../../../attest/ledger/backlog.ts';
 import { phasesOf } from '../../../webhook/admission/answered.ts';
+import { openEndpoint } from '../../../webhook/admission/endpoint.ts';
 import { openRuleCounts } from '../../../webhook/by_rule.ts';
+import { DEFAULT_LIMITS, ensureCertificate, type LogEvent } from '../../../webhook/index.ts';
 import { openMetrics } from '../../../webhook/metrics.ts';
-import { admit, finding, reviewOf, send, start, stopAll } from '../harness.ts';
+import { expiriesOf } from '../../../webhook/monitoring/certificates.ts';
+import {
+  admit,
+  allow,
+  CA,
+  finding,
+  ID,
+  judgementOf,
+  judgingBy,
+  NOW,
+  reviewOf,
+  send,
+  start,
+  stopAll,
+  TLS,
+} from '../harness.ts';
 
 afterEach(stopAll);
 
@@ -77,6 +97,48 @@ describe('the phases of an admission', () => {
 
   it('end with reading, if the request is refused at once', () => {
     expect(phases(received, 2, {})).toBe('read 0-2');
+  });
+});
+
+describe('a failure of monitoring', () => {
+  it('is logged, and changes no answer', async () => {
+    const lines: LogEvent[] = [];
+    const endpoint = openEndpoint({
+      admission: {
+        judge: judgingBy({ review: () => judgementOf() }),
+        record: async () => ({ recordId: '7' }),
+        now: () => NOW,
+        newId: () => ID,
+      },
+      limits: DEFAULT_LIMITS,
+      metrics: openMetrics(),
+      log: (line) => lines.push(line),
+      notReady: () => [],
+      isDraining: () => false,
+      onAnswered: () => {
+        throw new RangeError('broken');
+      },
+    });
+    const received = {
+      body: Buffer.from(JSON.stringify(reviewOf())),
+      url: '/v1/admit',
+      arrivedMs: performance.now(),
+    };
+    expect(JSON.parse(await endpoint.answerRead(received, undefined))).toEqual(allow);
+    expect(lines.at(-1)).toMatchObject({ event: 'failure', about: 'monitoring' });
+  });
+});
+
+describe('the expiry of the CA', () => {
+  it('is that of the CA that signed the certificate, among several', async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'countersign-expiry-'));
+    const other = await ensureCertificate({ directory, names: [], now: new Date(0) });
+    rmSync(directory, { recursive: true });
+    const seconds = (pem: string): number => new X509Certificate(pem).validToDate.getTime() / 1000;
+    expect(expiriesOf({ cert: TLS.cert, caCert: other.caCert + CA })).toEqual([
+      ['server', seconds(TLS.cert)],
+      ['ca', seconds(CA)],
+    ]);
   });
 });
 

@@ -5,7 +5,7 @@ import { AttestError, type Recorder } from '../../../attest/index.ts';
 import { openBacklog } from '../../../attest/ledger/backlog.ts';
 import { WebhookError } from '../../../webhook/error.ts';
 import type { LogEvent } from '../../../webhook/log.ts';
-import { openHealthCheck, type Part } from '../../../webhook/readiness/health.ts';
+import { inTime, openHealthCheck, type Part } from '../../../webhook/readiness/health.ts';
 import type { Board } from '../../../webhook/readiness/lease.ts';
 import { openPeers } from '../../../webhook/readiness/peers.ts';
 import { type Standing, startReadiness } from '../../../webhook/readiness/readiness.ts';
@@ -70,6 +70,20 @@ describe('the health of a replica', () => {
     const { health, canRecord } = checked({});
     health.failed(new AttestError('BUNDLE_SHAPE', 'too large'));
     expect(await canRecord()).toBe(true);
+  });
+
+  it('counts a probe that hangs as failed, and does not start it again meanwhile', async () => {
+    const { promise, resolve } = Promise.withResolvers<undefined>();
+    let calls = 0;
+    const hanging = (): Promise<undefined> => {
+      calls += 1;
+      return promise;
+    };
+    const probe = inTime(hanging, 'the disk', 1);
+    const late = 'the disk does not answer';
+    expect([await probe(false), await probe(false), calls]).toEqual([late, late, 1]);
+    resolve(undefined);
+    expect(await probe(false)).toBeUndefined();
   });
 
   it('finds a folder that is gone', async () => {
