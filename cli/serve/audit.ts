@@ -21,7 +21,7 @@ export const AUDIT_FLAGS: Flags = {
 
 /** The settings of the audits. Undefined if the server runs none. @throws {UsageError} */
 export function auditOf(
-  args: Args,
+  args: Pick<Args, 'text' | 'list'>,
 ): { readonly everyMs: number; readonly without: readonly string[] } | undefined {
   const text = args.text('audit-every');
   if (text === undefined) return undefined;

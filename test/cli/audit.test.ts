@@ -135,6 +135,30 @@ describe('an audit', () => {
       expect(await asked('--project', at(file), ...argv)).toMatchObject({ exit: 2, out: '' });
   });
 
+  it("leaves out Kubernetes' own roles with a note, unless --all-roles is given", async () => {
+    const base = '/apis/rbac.authorization.k8s.io';
+    const roles = ['extension-apiserver-authentication-reader', 'mine'].map((name) => ({
+      metadata: { name, namespace: 'kube-system' },
+    }));
+    answers = {
+      '/api/v1': { resources: [] },
+      [base]: { preferredVersion: { groupVersion: 'rbac.authorization.k8s.io/v1' } },
+      [`${base}/v1`]: { resources: [{ name: 'roles', kind: 'Role', namespaced: true }] },
+      [`${base}/v1/namespaces/kube-system/roles?limit=500`]: {
+        ...list('Role', roles),
+        apiVersion: 'rbac.authorization.k8s.io/v1',
+      },
+    };
+    expect(await audit('--namespaces', 'kube-system')).toMatchObject({
+      out: expect.stringContaining('1 object,'),
+      err: "note: not audited in kube-system: Kubernetes' own roles and bindings (1); --all-roles includes them\n",
+    });
+    expect(await audit('--namespaces', 'kube-system', '--all-roles')).toMatchObject({
+      out: expect.stringContaining('2 objects,'),
+      err: '',
+    });
+  });
+
   it('records each Decision as one of an audit', async () => {
     answers[PODS] = list('Pod', [podOf('web')]);
     const { exit, out } = await audit('--format', 'json', '--record', at('records'), '--key', at('key.pem'));

@@ -64,7 +64,7 @@ export async function scan(parts: ScanParts): Promise<Scanned> {
   } catch (error) {
     failed(error, 'nothing was audited');
   }
-  await writing.put([draftOf(undefined, reportName(STATUS), statusOf(failures, totals.objects, parts))]);
+  await writing.put([draftOf(undefined, reportName(STATUS), statusOf(failures, totals, parts))]);
   const apis = [...new Set(kinds.map(({ apiVersion }) => apiVersion))];
   return { ...totals, ...writing.counts, apis, failures };
 }
@@ -104,11 +104,19 @@ async function scanResource(
 }
 
 /** The results about the scan itself. They contain its time, so that a reader can tell when audits have stopped. */
-function statusOf(failures: readonly Failure[], objects: number, parts: ScanParts): readonly ReportResult[] {
-  const left = parts.without.length === 0 ? '' : `; left out: ${parts.without.join(', ')}`;
+function statusOf(
+  failures: readonly Failure[],
+  { objects, summary }: Progress['totals'],
+  parts: ScanParts,
+): readonly ReportResult[] {
+  const counts = [
+    `objects judged: ${objects}`,
+    ...(summary.error === 0 ? [] : [`results that are errors: ${summary.error}`]),
+    ...(parts.without.length === 0 ? [] : [`left out: ${parts.without.join(', ')}`]),
+  ];
   const said =
     failures.length === 0
-      ? [{ result: 'pass', message: `${objects} objects were judged${left}` } as const]
+      ? [{ result: summary.error === 0 ? 'pass' : 'error', message: counts.join('; ') } as const]
       : failures.map(({ code, message }) => ({ result: 'error', message: `${message} [${code}]` }) as const);
   const properties = { ended: parts.now().toISOString() };
   return said.map((one) => ({ ...auditResult('audit.scan', one, parts.lease), properties }));

@@ -7,7 +7,13 @@ import { FACTS, projectOf } from '../../engine/judge.ts';
 
 const project = projectOf({ environments: [{ name: 'system', tier: 'other', namespaces: ['kube-system'] }] });
 const ASKED: AskedClaims = {
-  parts: { access: { plainHttp: false, privateHosts: [] }, signers: [] },
+  parts: {
+    access: { plainHttp: false, privateHosts: [] },
+    trust: {},
+    environment: 'live',
+    requireLog: false,
+    types: [],
+  },
   registries: ['r.example'],
   isLive: false,
   trustDigest: 'trust',

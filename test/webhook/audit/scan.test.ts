@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Failures that a real API server does not produce on demand. The cluster suite covers the ordinary scans.
+import { describe, expect, it } from '@jest/globals';
+import { listAt, textAt } from '../../../attest/members.ts';
+import type { Auditing } from '../../../webhook/audit/auditing.ts';
+import { draftOf } from '../../../webhook/audit/drafts.ts';
+import { auditResult } from '../../../webhook/audit/results.ts';
+import { scan } from '../../../webhook/audit/scan.ts';
+import { WebhookError } from '../../../webhook/error.ts';
+import { FACTS } from '../../engine/judge.ts';
+
+const POD = { apiVersion: 'v1', kind: 'Pod', name: 'a' };
+const REPORTS = '/apis/openreports.io/v1alpha1';
+const EARLIER = { metadata: { namespace: 'old', name: 'countersign-pods-2', resourceVersion: '1' } };
+
+interface Trouble {
+  readonly discovery?: WebhookError;
+  readonly judging?: WebhookError;
+  readonly writing?: WebhookError;
+  readonly result?: 'error';
+}
+
+/** Scans a cluster with one pod and one stale report. Returns the requests that change reports, and the results about the scan. */
+async function scanned({ discovery, judging, writing, result }: Trouble) {
+  const changes: string[] = [];
+  let status: readonly string[] = [];
+  const drafts = [
+    draftOf('shop', 'countersign-pods', [
+      auditResult('audit.object', { result: result ?? 'pass', message: '' }, POD),
+    ]),
+  ];
+  const auditing: Auditing = {
+    read: async () => ({ next: undefined, namespaces: new Set() }),
+    images: async () => [],
+    judge: () => (judging ? Promise.reject(judging) : Promise.resolve({ drafts, objects: 1 })),
+    end: async () => undefined,
+  };
+  const bytes = Buffer.from(JSON.stringify({ resources: [{ name: 'pods', namespaced: true }] }));
+  await scan({
+    api: {
+      server: '',
+      get: (path) =>
+        discovery ? Promise.reject(discovery) : Promise.resolve(path.startsWith('/api/') ? bytes : undefined),
+      ask: async ({ method, path, body }) => {
+        if (!path.startsWith(REPORTS)) return { status: 404, value: undefined, bytes };
+        if (path === `${REPORTS}/clusterreports`)
+          status = listAt(body, 'results').map(
+            (one) => `${textAt(one, 'result')}: ${textAt(one, 'message')}`,
+          );
+        else if (method === 'POST' && writing) throw writing;
+        else if (method !== undefined) changes.push(method);
+        return {
+          status: 200,
+          value: { items: path.startsWith(`${REPORTS}/reports?`) ? [EARLIER] : [] },
+          bytes,
+        };
+      },
+    },
+    auditing,
+    factsOf: async () => undefined,
+    without: [],
+    lease: POD,
+    now: () => FACTS.time,
+  });
+  return { changes, status };
+}
+
+const refused = (message: string): WebhookError => new WebhookError('CLUSTER_REFUSED', message);
+
+describe('a scan', () => {
+  it.each<[string, Trouble, readonly string[], string]>([
+    ['without trouble', {}, ['POST', 'DELETE'], 'pass: objects judged: 1'],
+    [
+      'without discovery',
+      { discovery: refused('no') },
+      [],
+      'error: nothing was audited: no [CLUSTER_REFUSED]',
+    ],
+    [
+      'whose thread ends',
+      { judging: new WebhookError('INTERNAL', 'ended') },
+      [],
+      'error: pods were not audited: ended [INTERNAL]',
+    ],
+    [
+      'that may not write',
+      { writing: refused('no') },
+      ['DELETE'],
+      'error: reports were not written: no [CLUSTER_REFUSED]',
+    ],
+    [
+      'of a namespace that is being deleted',
+      { writing: refused('because it is being terminated') },
+      ['DELETE'],
+      'pass: objects judged: 1',
+    ],
+    [
+      'in which a rule has no answer',
+      { result: 'error' },
+      ['POST', 'DELETE'],
+      'error: objects judged: 1; results that are errors: 1',
+    ],
+  ])('%s changes only what it has read, and reports its outcome', async (_, trouble, changes, outcome) => {
+    expect(await scanned(trouble)).toEqual({ changes, status: [outcome] });
+  });
+});
