@@ -5,6 +5,7 @@ import { parseJson } from '../../attest/parse.ts';
 import type { Project } from '../context/project.ts';
 import { EngineError } from '../error.ts';
 import { loadWasmPolicy } from '../policy/bundle/wasm.ts';
+import { inventoryReadOf } from '../policy/inventory.ts';
 import { loadPolicy, type Policy, type PolicyParts } from '../policy/policy.ts';
 import type { BuiltinServer, RegoLimits } from '../rego/index.ts';
 import type { Judge } from './change.ts';
@@ -41,9 +42,17 @@ export function openParts(
   builtins: BuiltinServer,
   open: (packed: PackedPolicy, builtins: BuiltinServer) => Policy = openPolicy,
 ): Judge {
+  const shared = new Map<string, Policy>();
+  // Each loaded policy that reads the inventory holds a copy of it, so environments share such a policy.
+  const openOnce = (packed: PackedPolicy): Policy => {
+    const key = `${packed.digest} ${packed.parts.facts.name}`;
+    const policy = shared.get(key) ?? open(packed, builtins);
+    if (inventoryReadOf(packed.parts) !== undefined) shared.set(key, policy);
+    return policy;
+  };
   const rulesOf = (rules: PackedRules): EnvironmentRules => ({
     ...rules,
-    policies: rules.policies.map((policy) => open(policy, builtins)),
+    policies: rules.policies.map(openOnce),
   });
   if ('rules' in parts) return openJudge(rulesOf(parts.rules));
   const environments = new Map(

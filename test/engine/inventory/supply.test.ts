@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compiled rules read the inventory through a judge.
 import { resolve } from 'node:path';
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type InventoryState, inventoryKey, openFeed, STATE_KEY } from '../../../engine/inventory/index.ts';
 import { type CompiledPolicy, compilePolicy, loadPolicy, type Policy } from '../../../engine/policy/index.ts';
 import { inventoryKindsIn } from '../../../engine/policy/reads/references.ts';
@@ -13,8 +13,9 @@ import {
   type Judgement,
   openJudge,
 } from '../../../engine/review/index.ts';
+import { openParts, partsOf } from '../../../engine/review/packed.ts';
 import { openRegoToolchain } from '../../../engine/toolchain/rego.ts';
-import { changeOf, FACTS, NO_PARTS, policyOf } from '../judge.ts';
+import { changeOf, FACTS, limitPassed, NO_PARTS, policyOf, projectOf } from '../judge.ts';
 
 const TEXT = `package main
 import data.inventory
@@ -123,6 +124,16 @@ describe('a policy that reads the inventory', () => {
       expect([said(judgement), judgement.kept?.().because]).toEqual([['fail: from-file'], []]);
     },
   );
+});
+
+describe('the environments of a Project', () => {
+  it('share a policy that reads the inventory, so that a thread holds one copy of it', () => {
+    const rules = partsOf({ policies: [reader()], enforcement: {} });
+    const parts = { project: projectOf(), environments: new Map(Object.entries({ a: rules, b: rules })) };
+    const open = jest.fn(() => reader());
+    openParts(parts, { prepare: () => undefined, begin: () => undefined, call: limitPassed }, open);
+    expect(open).toHaveBeenCalledTimes(1);
+  });
 });
 
 describe('other policies', () => {
