@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { fits, planSuites } from '../scripts/gate/plan.ts';
@@ -56,6 +56,13 @@ describe('the plan of the gate', () => {
 describe('the suites of the gate', () => {
   it.each(SUITES.map((one) => [one.name, one] as const))('%s is about files that exist', (_, { about }) => {
     expect(about.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
+  it('run each part of the cluster suite once', () => {
+    const named = SUITES.flatMap(({ command }) => (command.includes('test:cluster') ? command.slice(4) : []));
+    expect(named.map((part) => `${part}.ts`).sort()).toEqual(
+      readdirSync(join(ROOT, 'test/cluster/parts')).sort(),
+    );
   });
 
   it('are short enough for the limit', () => {

@@ -11,6 +11,7 @@
 // A denial is a status 403 inside HTTP 200, a failure of the server is a 500 inside HTTP 200. Neither ever allows the request.
 //
 // The other parts:
+// - `open.ts` opens a whole server, and `judges.ts` the parts of it that hold policies.
 // - `server.ts` listens, applies limits, reports readiness and stops gracefully. `routes.ts` serves health and metrics with Express.
 // - `claims/` verifies attestations before an admission is judged, if its environment requires them. A thread fetches them from registries,
 //   and a cache stores them by image digest. The request is refused until they have been fetched.
@@ -21,6 +22,7 @@
 // - `cluster/` reads, writes and watches the objects of a running cluster.
 // - `audit/` judges the running objects in the background, and `inventory/` watches the objects that rules read as `data.inventory`.
 // - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.
+// - `monitoring/` connects a server to `readiness/`, Kubernetes `events/` and `traces/`.
 // - `diagnosis/` examines a webhook in its cluster, for `doctor`.
 // - `certificate.ts` stores a CA and a certificate in the state folder.
 // - `configuration/` models the webhook configuration. `manifest.ts` prints it, and `registration/` keeps it current in the cluster.

@@ -17,7 +17,7 @@ export interface Planned {
 export interface History {
   /** The number of commits in the checkout. */
   readonly commits: number;
-  /** The paths that the commits of the last day changed. */
+  /** The paths that the commits of the last eight hours changed. */
   readonly changed: readonly string[];
 }
 

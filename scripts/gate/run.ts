@@ -10,7 +10,8 @@ import { fits, type History, type Planned, planSuites } from './plan.ts';
 import { CORE, type Step, SUITES } from './steps.ts';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
-const DAY_SECONDS = 86_400;
+/** Older commits have passed a gate of their own. */
+const RECENT_SECONDS = 8 * 3600;
 /** The gate ends running steps after this many minutes, because a commit is rejected after 90. */
 const END_MINUTES = 85;
 /** A suite counts as hanging after this many times its usual time. */
@@ -46,10 +47,10 @@ function git(...words: string[]): string {
   return stdout.trim();
 }
 
-/** Reads the commits of the last day, counted back from the newest commit and not from the current time. */
+/** Reads the commits of the last eight hours, counted back from the newest commit and not from the current time. */
 function readHistory(): History {
   const newest = Number(git('log', '-1', '--format=%ct'));
-  const since = `--since=${newest - DAY_SECONDS}`;
+  const since = `--since=${newest - RECENT_SECONDS}`;
   const changed = git('log', since, '--format=', '--name-only', '-m', '--no-renames').split('\n');
   return {
     commits: Number(git('rev-list', '--count', 'HEAD')),

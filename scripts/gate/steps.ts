@@ -35,12 +35,33 @@ export const CORE: readonly Step[] = [
 /** The files that build and start third-party Go programs for the suites. */
 const BUILDS = ['test/cluster/go.ts', 'test/cluster/process.ts'];
 
+const CLUSTER = ['webhook', 'test/cluster'];
+
 export const SUITES: readonly Suite[] = [
+  // The three suites with a cluster share one build of Kubernetes, which takes most of their time. The first one to run pays for it.
   {
-    name: 'cluster',
-    command: npm('test:cluster'),
-    about: ['webhook', 'deploy', 'test/cluster', 'test/webhook/harness.ts'],
+    name: 'cluster: admission and switching on',
+    command: npm('test:cluster', '--', 'admission', 'healing', 'namespaces', 'rollout', 'day'),
+    about: [...CLUSTER, 'engine/cluster', 'engine/review', 'cli/rollout', 'test/webhook/harness.ts'],
     minutes: 20,
+  },
+  {
+    name: 'cluster: installation and recovery',
+    command: npm('test:cluster', '--', 'chart', 'manifests', 'registration', 'recovery'),
+    about: [...CLUSTER, 'deploy', 'cli/doctor'],
+    minutes: 20,
+  },
+  {
+    name: 'cluster: monitoring and audits',
+    command: npm('test:cluster', '--', 'monitoring', 'audit', 'inventory'),
+    about: [...CLUSTER, 'engine/inventory', 'cli/audit'],
+    minutes: 20,
+  },
+  {
+    name: 'container image',
+    command: npm('test:container'),
+    about: ['deploy', 'cli/launcher.cjs', 'test/container'],
+    minutes: 6,
   },
   {
     name: "OPA's own cases",
