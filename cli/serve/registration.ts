@@ -12,6 +12,8 @@ import { connectionOf, DEFAULT_NAMESPACE } from './cluster.ts';
 
 export const DEFAULT_NAME = 'countersign';
 const OVERLAP_SECONDS = { usual: 300, most: 86_400 } as const;
+/** Kubernetes allows no more. */
+const MOST_TIMEOUT_SECONDS = 30;
 const CONNECTED = ['in-cluster', 'kubeconfig'];
 const CONFIGURING = ['print-manifest', 'register'];
 
@@ -47,6 +49,11 @@ export const REGISTRATION_FLAGS: Flags = {
     multiple: true,
     needs: CONFIGURING,
     help: 'further kind that is sent to the webhook, besides those that the policies name',
+  },
+  'webhook-timeout': {
+    value: 'SECONDS',
+    needs: CONFIGURING,
+    help: `how long the API server waits for an answer (default 10, at most ${MOST_TIMEOUT_SECONDS})`,
   },
   secret: {
     value: 'NAME',
@@ -101,7 +108,18 @@ async function configurationOf(args: Args): Promise<ConfigurationSettings> {
     target: url === undefined ? { service } : { url },
     exempt: [...own, ...args.list('exempt-namespace').map((name) => objectName('exempt-namespace', name))],
     kinds: args.list('judge-kind').map(judgedKind),
+    timeoutSeconds: secondsOf(args, 'webhook-timeout', MOST_TIMEOUT_SECONDS),
   };
+}
+
+function secondsOf(args: Args, flag: string, most: number): number | undefined {
+  const text = args.text(flag);
+  if (text === undefined) return undefined;
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= most) return Number(text);
+  throw new UsageError(
+    `--${flag} ${JSON.stringify(text)} must be a number of seconds`,
+    `use a whole number from 1 to ${most}`,
+  );
 }
 
 function secretOf(args: Args): string | undefined {
@@ -112,24 +130,19 @@ function secretOf(args: Args): string | undefined {
 /** What the server keeps in its cluster; undefined if it keeps nothing there. Rejects with {UsageError} */
 export async function registrationOf(args: Args): Promise<RegistrationSettings | undefined> {
   if (!args.has('register') && !args.has('secret')) return undefined;
-  const text = args.text('ca-overlap') ?? String(OVERLAP_SECONDS.usual);
-  if (!/^[1-9]\d{0,4}$/.test(text) || Number(text) > OVERLAP_SECONDS.most)
-    throw new UsageError(
-      `--ca-overlap ${JSON.stringify(text)} must be a number of seconds from 1 to ${OVERLAP_SECONDS.most}`,
-      `for example ${OVERLAP_SECONDS.usual}`,
-    );
   return {
     configuration: args.has('register') ? await configurationOf(args) : undefined,
     secret: secretOf(args),
     hasOwnKey: args.has('key'),
-    overlapMs: Number(text) * 1000,
+    overlapMs: (secondsOf(args, 'ca-overlap', OVERLAP_SECONDS.most) ?? OVERLAP_SECONDS.usual) * 1000,
   };
 }
 
 /** The flags that change nothing in the printed configuration. They are allowed, so that the server's command line can be used as it is. */
 export const NOT_PRINTED: ReadonlySet<string> = new Set([
   ...['listen', 'refresh', 'follow', 'key', 'metrics-token-file', 'threads', 'readers', 'drain-delay'],
-  ...['register', 'ca-overlap', 'ledger', 'publish', 'audit-every', 'warn'],
+  ...['register', 'ca-overlap', 'ledger', 'publish', 'warn'],
+  ...['publish-every', 'key-password-file', 'audit-every', 'audit-without'],
 ]);
 
 /** The server whose configuration is printed. */

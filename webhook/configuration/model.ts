@@ -9,6 +9,9 @@ import { addressOf, type ClientAddress, type Target } from './target.ts';
 export const WEBHOOK_NAME = 'admit.countersign.dev';
 export const CONFIGURATIONS = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
 
+/** Step limits bound an evaluation to a few seconds, and an API server calls all validating webhooks at once within its 34 s. */
+const TIMEOUT_SECONDS = 10;
+
 /** What the operator chooses about a configuration. */
 export interface ConfigurationSettings {
   /** The name of the object. */
@@ -18,12 +21,15 @@ export interface ConfigurationSettings {
   readonly exempt: readonly string[];
   /** Kinds to judge besides those that the policies name. */
   readonly kinds: readonly WantedKind[];
+  /** How long an API server waits for an answer, from 1 to 30. */
+  readonly timeoutSeconds?: number | undefined;
 }
 
 /** A configuration without its CAs. */
 export interface Configuration extends Omit<ResolvedKinds, 'rules'> {
   readonly name: string;
   readonly address: ClientAddress;
+  readonly timeoutSeconds: number;
   readonly exempt: readonly string[];
   readonly conditions: readonly Condition[];
   readonly rules: readonly ResourceRule[];
@@ -55,6 +61,7 @@ export function configurationOf(
   return {
     name: settings.name,
     address: addressOf(settings.target),
+    timeoutSeconds: settings.timeoutSeconds ?? TIMEOUT_SECONDS,
     exempt: [...new Set(['kube-system', ...settings.exempt])],
     conditions: [
       ...FIXED_CONDITIONS,
@@ -71,15 +78,17 @@ export function configurationOf(
  * The only entry of `webhooks`, with every default that the API server would add, so that it can be compared with a stored one.
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
-export function webhookOf({ address, exempt, conditions, rules }: Configuration, caBundle: string) {
+export function webhookOf(
+  { address, timeoutSeconds, exempt, conditions, rules }: Configuration,
+  caBundle: string,
+) {
   return {
     name: WEBHOOK_NAME,
     admissionReviewVersions: ['v1'],
     sideEffects: 'NoneOnDryRun',
     failurePolicy: 'Fail',
     matchPolicy: 'Equivalent',
-    // Step limits bound an evaluation to a few seconds, and an API server calls all validating webhooks at once within its 34 s.
-    timeoutSeconds: 10,
+    timeoutSeconds,
     namespaceSelector: {
       matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: exempt }],
     },

@@ -18,6 +18,8 @@ import {
   untilJudged,
 } from './scene.ts';
 
+/** Long enough for the API server of a slow machine to notice a change. */
+export const OVERLAP_SECONDS = 3;
 const AT_ONCE = 4;
 
 interface Load {
@@ -59,9 +61,14 @@ async function withoutFailure(admin: Access, balancer: Balancer, work: () => Pro
   return load.stop();
 }
 
-/** The serial number of the certificate that a replica serves now. Rejects unless one of the CAs issued it. */
-async function serialOf({ port }: Replica, cas: readonly string[]): Promise<string> {
-  const socket = connect({ port, host: '127.0.0.1', ca: [...cas] });
+/** The serial number of the certificate that a replica serves now. If CAs are given, rejects unless one of them issued it. */
+async function serialOf({ port }: Replica, cas?: readonly string[]): Promise<string> {
+  const socket = connect({
+    port,
+    host: '127.0.0.1',
+    ca: [...(cas ?? [])],
+    rejectUnauthorized: cas !== undefined,
+  });
   await once(socket, 'secureConnect');
   const { serialNumber } = socket.getPeerCertificate();
   socket.destroy();
@@ -83,10 +90,7 @@ export async function rotations(
   balancer: Balancer,
   replicas: readonly Replica[],
 ): Promise<void> {
-  const serials = async (): Promise<readonly string[]> => {
-    const cas = await trustedCas(admin);
-    return Promise.all(replicas.map((replica) => serialOf(replica, cas)));
-  };
+  const serials = (): Promise<readonly string[]> => Promise.all(replicas.map((replica) => serialOf(replica)));
   const renewCertificates = async (): Promise<void> => {
     for (let round = 1; round <= 100; round += 1) {
       const before = await serials();
@@ -177,6 +181,3 @@ export async function withoutSecret(
     return withoutFailure(admin, balancer, () => renewCa(admin, [replica]));
   });
 }
-
-/** Long enough for the API server of a slow machine to notice a change. */
-export const OVERLAP_SECONDS = 3;

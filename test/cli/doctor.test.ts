@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { examineProject } from '../../cli/doctor/project.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { countersign } from './world.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'countersign-doctor-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function doctor(project: object, ...flags: string[]): ReturnType<typeof countersign> {
+  const file = join(folder, 'countersign.yaml');
+  writeFileSync(
+    file,
+    JSON.stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', ...project }),
+  );
+  return countersign(['doctor', '--no-cluster', '--project', file, ...flags]);
+}
+
+describe('doctor without a cluster', () => {
+  it('prints each result with its hint, and fails for a warning only on request', async () => {
+    expect(await doctor({})).toEqual({
+      exit: 0,
+      err: '',
+      out: `warn    project: no environment judges objects without a namespace, so the webhook denies every PersistentVolume and ClusterRole
+        hint: set "clusterScoped: true" in one environment, or "unmapped: warn"
+ok      policies: the policies of all environments load
+0 failures, 1 warning, 1 ok
+`,
+    });
+    expect((await doctor({}, '--fail-on', 'warn')).exit).toBe(1);
+  });
+
+  it('reports a broken Project as JSON, with exit code 3', async () => {
+    const { exit, out, err } = await doctor({ unmaped: 'warn' }, '--format', 'json');
+    expect([exit, err.includes('[PROJECT_SCHEMA]')]).toEqual([3, true]);
+    expect(JSON.parse(out)).toEqual({
+      apiVersion: 'countersign.dev/v1alpha1',
+      kind: 'Diagnosis',
+      time: '2026-11-24T12:00:00.000Z',
+      counts: { ok: 0, warn: 0, fail: 1, unknown: 0 },
+      results: [
+        {
+          subject: 'project',
+          result: 'fail',
+          message: `${JSON.stringify(join(folder, 'countersign.yaml'))} is not a Project`,
+          hint: 'a server cannot load this either; standard error has the details',
+        },
+      ],
+    });
+  });
+
+  it('does not succeed if there is nothing to examine', async () => {
+    const { exit, out } = await countersign(['doctor', '--no-cluster']);
+    expect({ exit, out }).toEqual({ exit: 3, out: '' });
+  });
+
+  it('names the dates that are near or have passed', () => {
+    const exemption = (until: string) => ({ reason: 'legacy', until, names: ['a'] });
+    const project: Project = {
+      unmapped: 'warn',
+      policies: [],
+      digest: '',
+      exemptions: ['2027-01-09', '2027-01-10', '2027-01-23', '2027-01-24'].map(exemption),
+      environments: [
+        {
+          name: 'live',
+          tier: 'production',
+          enforce: { mode: 'audit', warnFrom: '2027-01-24', denyFrom: '2027-01-25' },
+          rules: { a: { mode: 'audit', warnFrom: '2026-01-01', denyFrom: '2027-01-10' }, b: 'warn' },
+        },
+      ],
+    };
+    const results = examineProject(project, { now: new Date('2027-01-10'), days: 14 });
+    expect(results.map(({ result, message }) => `${result}: ${message}`)).toEqual([
+      'ok: the Project is valid; environments: live; unmapped: warn',
+      'warn: the exemption "legacy" ended on 2027-01-09',
+      'warn: the exemption "legacy" ends on 2027-01-10',
+      'warn: the exemption "legacy" ends on 2027-01-23',
+      'warn: environment "live" switches to warn on 2027-01-24',
+      'ok: environment "live" switches to deny on 2027-01-25',
+      'warn: rule "a" in environment "live" switched to deny on 2027-01-10',
+    ]);
+  });
+});

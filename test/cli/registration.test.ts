@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
+import { countersign } from './world.ts';
+
+const state = mkdtempSync(join(tmpdir(), 'countersign-flags-'));
+afterAll(() => rmSync(state, { recursive: true }));
+
+const print = (flags: string): ReturnType<typeof countersign> =>
+  countersign(['serve', '--print-manifest', '--state', state, ...flags.split(' ')]);
+
+describe('the flags of the configuration', () => {
+  it('reach the printed configuration', async () => {
+    const { out, err } = await print(
+      '--configuration gate.example --service gate:8443 --exempt-namespace data --webhook-timeout 30 --judge-kind StorageClass --judge-kind Yeti',
+    );
+    const {
+      metadata,
+      webhooks: [webhook],
+    } = parse(out);
+    expect([
+      metadata.name,
+      webhook.clientConfig.service,
+      webhook.namespaceSelector.matchExpressions[0].values,
+      webhook.timeoutSeconds,
+      webhook.rules.at(-1).resources,
+    ]).toEqual([
+      'gate.example',
+      { name: 'gate', namespace: 'countersign', port: 8443, path: '/v1/admit' },
+      ['kube-system', 'countersign', 'data'],
+      30,
+      ['storageclasses'],
+    ]);
+    expect(err).toBe(
+      'warning: the configuration leaves out kinds whose resources are unknown: Yeti\nhint: add --kubeconfig FILE, so that the API server can name them\n',
+    );
+  });
+
+  it.each([
+    '--service gate:0',
+    '--service Gate',
+    '--configuration ../a',
+    '--exempt-namespace preview-*',
+    '--webhook-timeout 31',
+  ])('refuse %s', async (flags) => {
+    const { exit, out } = await print(flags);
+    expect({ exit, out }).toEqual({ exit: 2, out: '' });
+  });
+});
