@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ServiceMonitor can read the replicas, and alerts and dashboard name only metrics and labels that exist.
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { once } from 'node:events';
+import { connect } from 'node:tls';
 import { type ChartObject, dataOf, objectOf } from '../../deploy/objects.ts';
 import { call, field } from '../api.ts';
 import { expectSame } from '../checks/tally.ts';
@@ -50,13 +49,11 @@ export async function metrics(
         (await scrape(changes)).map(({ status }) => status);
       expectSame('with the token', await statuses(scraper), [200, 200, 200]);
       expectSame('with another', await statuses({ token: 'x'.repeat(32) }), [403, 403, 403]);
-      const name = String(field(endpoint, 'tlsConfig', 'serverName'));
-      for (const { state } of replicas)
-        expectSame(
-          'name',
-          new X509Certificate(readFileSync(join(state, 'server.pem'))).checkHost(name),
-          name,
-        );
+      const servername = String(field(endpoint, 'tlsConfig', 'serverName'));
+      for (const { access } of replicas) {
+        const socket = connect(Number(new URL(access.url).port), '127.0.0.1', { servername, ca: scraper.ca });
+        await once(socket, 'secureConnect').finally(() => socket.destroy());
+      }
       return undefined;
     },
   );

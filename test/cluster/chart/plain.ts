@@ -8,7 +8,7 @@ import { expectParts, expectSame } from '../checks/tally.ts';
 import { LAUNCHER } from '../serve.ts';
 import { type Kubelet, openKubelet, type Replica } from './kubelet.ts';
 import { helm3 } from './programs.ts';
-import { uninstall, upgrade } from './release.ts';
+import { type Release, uninstall, upgrade } from './release.ts';
 import { refused } from './rights.ts';
 import {
   CONFIGURATION,
@@ -55,7 +55,21 @@ export async function oneReplica(scene: Scene): Promise<void> {
   const release = { title: 'Helm 3', helm, namespace: NAMESPACE, kubelet };
   await upgrade(scene, release);
   await uninstall(scene, release);
+  await firstInstall(scene, release);
   await kubelet.close();
+}
+
+async function firstInstall({ admin, tally }: Scene, { helm, kubelet }: Release): Promise<void> {
+  await tally.check('with the default values, the chart allows a privileged pod with a warning', async () => {
+    await helm('install', CHART, '--set', 'image.repository=registry.example/countersign,image.tag=1');
+    await rolledOut(admin, NAMESPACE, 1);
+    await kubelet.start(0);
+    return until('the webhook warns', async () => {
+      const { status, warnings } = await createPrivileged(admin, 'shop');
+      expectSame('status', status, 201);
+      return warnings.join().includes('pod.privileged');
+    });
+  });
 }
 
 /** Installs as the released manual said, and leaves a record in the ledger. */
