@@ -45,6 +45,15 @@ describe('counts by rule', () => {
     ]);
   });
 
+  it('have an empty namespace for a cluster-scoped object, whatever trace the caller sends', async () => {
+    const { server } = await start({ decision: { verdict: 'deny', findings: [finding()] } });
+    const object = { apiVersion: 'v1', kind: 'Node', metadata: { name: 'a' } };
+    const headers = { 'content-type': 'application/json', traceparent: 'nonsense' };
+    await send(server, { headers, body: reviewOf({ namespace: '', object }) });
+    const { text } = await send(server, { method: 'GET', path: '/metrics' });
+    expect(text).toContain('\ncountersign_denials_total{rule="pod.privileged",namespace=""} 1\n');
+  });
+
   it('lose nothing and stay bounded, whatever namespaces and rules callers cause', () => {
     const counts = openRuleCounts();
     for (let number = 0; number < 3000; number++) counts.add([`rule-${number}`], `team-${number}`);
