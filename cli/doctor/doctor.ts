@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Project, projectIn } from '../../engine/context/project.ts';
+import type { Project } from '../../engine/context/project.ts';
 import { EngineError } from '../../engine/index.ts';
 import type { JudgeParts } from '../../engine/review/packed.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
@@ -12,6 +12,7 @@ import { type Found, findProject, stateOf } from '../../project/project.ts';
 import type { Diagnosis } from '../../webhook/index.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, reportError, UsageError } from '../exit.ts';
+import { clusterProject } from '../flags/project.ts';
 import { hostOf, type Io, mayColour } from '../io.ts';
 import { paintFor } from '../output/text/paint.ts';
 import { DEFAULT_NAME, objectName } from '../serve/registration.ts';
@@ -112,11 +113,9 @@ async function examineFiles(args: Args, io: Io, hasCluster: boolean): Promise<Lo
       `for example ${DEFAULT_DAYS}`,
     );
   const installation = findInstallation();
-  const cluster = args.text('cluster');
+  // Without a cluster, the environments of all clusters are examined.
   const limited = (found: Found | undefined): Found | undefined =>
-    found === undefined || (cluster === undefined && !hasCluster)
-      ? found
-      : { ...found, project: projectIn(cluster, found.project) };
+    hasCluster || args.has('cluster') ? clusterProject(args, found) : found;
   let local: Local = { diagnoses: [] };
   try {
     const found = limited(findProject(args.text('project'), openYamlReader(installation.toolchain)));
@@ -137,8 +136,9 @@ async function examineFiles(args: Args, io: Io, hasCluster: boolean): Promise<Lo
     };
     return { ...local, parts, diagnoses: [...local.diagnoses, loaded] };
   } catch (error) {
+    if (error instanceof UsageError) throw error;
     const subject = local.project === undefined ? 'project' : 'policies';
-    const hint = 'a server cannot load this either; standard error has the details';
+    const hint = 'standard error has the places and says what to do';
     const failed: Diagnosis = { subject, result: 'fail', message: messageOf(error), hint };
     return { ...local, exit: reportError(error, io), diagnoses: [...local.diagnoses, failed] };
   }

@@ -46,7 +46,7 @@ ok      policies: the policies of all environments load
           subject: 'project',
           result: 'fail',
           message: `${JSON.stringify(join(folder, 'countersign.yaml'))} is not a Project`,
-          hint: 'a server cannot load this either; standard error has the details',
+          hint: 'standard error has the places and says what to do',
         },
       ],
     });

@@ -8,9 +8,26 @@ import { mentionedIn } from './references.ts';
 
 /** The judged object in each style of rules, and the member of a request that describes its kind. */
 const OBJECT = String.raw`input(?:\.(?:request|review))?(?:\.(?:object|oldObject|kind))?`;
-const NAME = String.raw`[A-Za-z_][\w.]*`;
-const COLLECTION = String.raw`[\[{][^\]}]*[\]}]`;
+const START = String.raw`(?<![\w.])`;
+const NAME = String.raw`${START}[A-Za-z_][\w.]*`;
+const FLAT = String.raw`[^\[\]{}]*`;
+/** A list, set or table, whose values may be flat collections. */
+const COLLECTION = String.raw`[\[{]${FLAT}(?:[\[{]${FLAT}[\]}]${FLAT})*[\]}]`;
 const KIND = /"([A-Z][A-Za-z0-9]*)"/g;
+
+/** All files of one package. */
+interface Package {
+  readonly name: string;
+  readonly code: string;
+  /** The kinds that its metadata lists. */
+  readonly stated: readonly string[];
+}
+
+/** Code whose names another package sees, with the prefix that they have there. */
+interface Visible {
+  readonly prefix: string;
+  readonly code: string;
+}
 
 /** The sorted kinds that the rules of `entries` and their libraries name, as `Kind` or `Kind.group`. Rules for pipelines only are left out. */
 export function kindsNamedBy(
@@ -21,81 +38,80 @@ export function kindsNamedBy(
   const acting = entries.filter(
     ({ rule, effect }) => effect !== 'exception' && rule.actsAt !== 'check' && rule.fileTypes === undefined,
   );
-  const packages = new Set(acting.map(({ path }) => path.slice(0, -1).join('.')));
+  const names = new Set(acting.map(({ path }) => path.slice(0, -1).join('.')));
+  const all = packagesIn(modules, sources);
+  const used = new Set(all.filter(({ name }) => names.has(name)));
+  const kinds = new Set<string>();
+  // The loop also visits the libraries that it adds.
+  for (const one of used) {
+    const libraries = librariesOf(one, all);
+    for (const library of libraries) used.add(library);
+    for (const kind of [...one.stated, ...comparedIn(one.code, libraries)]) kinds.add(kind);
+  }
+  return [...kinds].sort();
+}
+
+function packagesIn(modules: readonly RegoModuleInfo[], sources: readonly RegoSource[]): readonly Package[] {
   const textOf = new Map(sources.map(({ file, text }) => [file, text]));
-  const files = modules.map((module) => ({ module, code: codeOf(textOf.get(module.file) ?? '') }));
-  const used = withLibraries(
-    files.filter(({ module }) => packages.has(module.package)),
-    files,
-  );
-  const stated = used.flatMap(({ module }) =>
-    module.annotations.flatMap(({ custom }) => textsAt(custom, 'kinds')),
-  );
-  const compared = used.flatMap((file) => comparedIn(file, used));
-  return [...new Set([...stated, ...compared])].sort();
+  return [...Map.groupBy(modules, (module) => module.package)].map(([name, files]) => ({
+    name,
+    code: files.map(({ file }) => codeOf(textOf.get(file) ?? '')).join('\n'),
+    stated: files.flatMap(({ annotations }) => annotations.flatMap(({ custom }) => textsAt(custom, 'kinds'))),
+  }));
 }
 
-interface File {
-  readonly module: RegoModuleInfo;
-  readonly code: string;
-}
-
-/** Removes comments, and writes members in brackets with a dot. */
+/** Removes comments and raw strings, and writes every access to a member with a dot. */
 const codeOf = (text: string): string =>
   text
-    .replace(/"(?:[^"\\\n]|\\.)*"|`[^`]*`|#.*$/gm, (found) => (found.startsWith('#') ? '' : found))
+    .replace(/"[^"\\\n]*(?:\\.[^"\\\n]*)*"|`[^`]*`|#.*$/gm, (found) => (found.startsWith('"') ? found : ''))
     .replace(/(?<=\w)\["([a-z]\w*)"\]/g, '.$1')
     .replace(/\bobject\.get\((input[\w.]*),\s*"kind",[^()]*\)/g, '$1.kind');
 
-/** Adds the files that the given ones refer to, directly or through others. */
-function withLibraries(own: readonly File[], all: readonly File[]): readonly File[] {
-  const used = new Set(own);
-  // The loop also visits the files that it adds.
-  for (const { code } of used) {
-    const paths = mentionedIn({ file: '', text: code })
-      .filter((path) => path.length > 0)
-      .map((path) => `${path.join('.')}.`);
-    for (const file of all) {
-      const name = `${file.module.package}.`;
-      if (paths.some((path) => path.startsWith(name) || name.startsWith(path))) used.add(file);
-    }
-  }
-  return [...used];
+function librariesOf({ name: own, code }: Package, all: readonly Package[]): readonly Package[] {
+  const mentioned = mentionedIn({ file: '', text: code }).filter((path) => path.length > 0);
+  const paths = [...new Set(mentioned.map((path) => path.join('.')))];
+  const isBelow = (path: string, parent: string): boolean =>
+    path.startsWith(parent) && (path[parent.length] ?? '.') === '.';
+  return all.filter(
+    ({ name }) => name !== own && paths.some((path) => isBelow(path, name) || isBelow(name, path)),
+  );
 }
 
-function comparedIn(file: File, all: readonly File[]): readonly string[] {
-  // A name in this file may be defined in its package, or in a library whose name it begins with.
-  const visible = all.flatMap(({ module, code }) => {
-    const prefix = module.package === file.module.package ? '' : `${module.package.split('.').at(-1)}.`;
-    return prefix === '' || file.code.includes(prefix) ? [{ prefix, code }] : [];
-  });
-  const namesOf = (value: string): readonly string[] =>
-    visible.flatMap(({ prefix, code }) =>
-      matches(code, String.raw`\b(\w+)\s*:?=\s*(?:${value})(?![\w.\[])`).map((name) =>
-        `${prefix}${name}`.replaceAll('.', '\\.'),
-      ),
-    );
-  const objects = [OBJECT, ...namesOf(OBJECT)].join('|');
-  const ofObject = String.raw`(?:${objects}|object)\.kind`;
-  const kind = String.raw`(?<![\w.])(?:${[ofObject, ...namesOf(ofObject)].join('|')})(?![\w.])`;
+function comparedIn(code: string, libraries: readonly Package[]): readonly string[] {
+  const visible = [
+    { prefix: '', code },
+    ...libraries.map(({ name, code: text }) => ({ prefix: `${name.split('.').at(-1)}.`, code: text })),
+  ];
+  const ofObject = String.raw`(?:${[OBJECT, 'object', ...aliasesOf(OBJECT, visible)].join('|')})\.kind`;
+  const kind = String.raw`${START}(?:${[ofObject, ...aliasesOf(ofObject, visible)].join('|')})(?![\w.])`;
   const operands = [
-    String.raw`${kind}\s*(?:==?|\sin\s)\s*("\w+"|${COLLECTION}|${NAME})`,
+    String.raw`${kind}(?:\s*==?|\s+in\s)\s*("\w+"|${COLLECTION}|${NAME})`,
     String.raw`("\w+"|${NAME})(?:\[\w+\])?\s*==?\s*${kind}`,
     String.raw`(${COLLECTION}|${NAME})\[${kind}\]`,
-  ].flatMap((pattern) => matches(file.code, pattern));
-  const valuesOf = (name: string): readonly string[] =>
-    visible.flatMap(({ prefix, code }) =>
-      name.startsWith(prefix) && /^\w+$/.test(name.slice(prefix.length))
-        ? matches(
-            code,
-            String.raw`(?<![\w.])${name.slice(prefix.length)}\s*(?::?=|\sin\s)\s*("\w+"|${COLLECTION})`,
-          )
-        : [],
-    );
-  return [...new Set(operands)]
-    .flatMap((operand) => (/^["[{]/.test(operand) ? [operand] : valuesOf(operand)))
+  ].flatMap((pattern) => matches(code, pattern));
+  return operands
+    .flatMap((operand) => (/^["[{]/.test(operand) ? [operand] : valuesOf(operand, visible)))
     .flatMap((value) => [...value.matchAll(KIND)].map(([, name = '']) => name));
 }
 
-const matches = (code: string, pattern: string): readonly string[] =>
-  [...code.matchAll(new RegExp(pattern, 'g'))].map(([, found = '']) => found);
+/** Patterns for the names that are assigned a value which fits the given pattern. */
+const aliasesOf = (value: string, visible: readonly Visible[]): readonly string[] =>
+  visible.flatMap(({ prefix, code }) =>
+    matches(code, String.raw`${START}(\w+)\s*:?=\s*(?:${value})(?![\w.\[])`).map((name) =>
+      `${prefix}${name}`.replaceAll(/\W/g, '\\$&'),
+    ),
+  );
+
+/** The texts and collections that a name is assigned. */
+const valuesOf = (name: string, visible: readonly Visible[]): readonly string[] =>
+  visible.flatMap(({ prefix, code }) => {
+    const own = name.slice(prefix.length);
+    return name.startsWith(prefix) && /^\w+$/.test(own)
+      ? matches(code, String.raw`${START}${own}(?:\s*:?=|\s+in\s)\s*("\w+"|${COLLECTION})`)
+      : [];
+  });
+
+/** The distinct values of the first group of a pattern. */
+const matches = (code: string, pattern: string): readonly string[] => [
+  ...new Set([...code.matchAll(new RegExp(pattern, 'g'))].map(([, found = '']) => found)),
+];

@@ -61,6 +61,7 @@ describe('the kinds that rules name', () => {
     ['object.get(input, "kind", "") == "Ant"', ['Ant']],
     ['kinds := ["Ant", "Bee"]; input.kind == kinds[_]', ['Ant', 'Bee']],
     ['kinds := {"Ant"}; kinds[input.kind]', ['Ant']],
+    ['paths := {"Ant": ["spec"], "Bee": []}; paths[input.kind]', ['Ant', 'Bee']],
     ['some kind in ["Ant"]; kind == input.kind', ['Ant']],
     ['item := input.review.object; name := item.kind; name == "Ant"', ['Ant']],
     ['input.kind != "Ant"', []],
