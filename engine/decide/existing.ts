@@ -4,7 +4,9 @@
 import { at, isRecord, listAt, textAt } from '../../attest/members.ts';
 import { exactText } from '../record/canonical.ts';
 import { denies, type Finding } from './finding.ts';
-import { isAmong, isValueKept, type Placed, placeOf, placeWithin } from './place.ts';
+import { hasGrown } from './growth.ts';
+import { isValueKept, type Placed, placeOf, placeWithin } from './place.ts';
+import { grantsNoMore, hasNewHolders, isRbac } from './roles.ts';
 
 /** An object with exact numbers (`parseExact`), and the findings about it. */
 export interface Reported {
@@ -30,19 +32,32 @@ function isSamePlace(now: Placed, before: Placed): boolean {
 const keyOf = ({ rule, severity }: Finding, message: string): string =>
   JSON.stringify([rule, severity, message]);
 
+/** Stands for every message. A message about a list may quote its items, so it changes when the list loses one. */
+const ABOUT_LIST = '';
+const lengthOf = ({ value }: Placed): number => (Array.isArray(value) ? value.length : Number.NaN);
+
 /** Returns the findings that have a counterpart. Each counterpart counts once, so a second fault of the same kind is new. */
 function paired(
   now: readonly Placed[],
   before: readonly Placed[],
   { wordings = (message) => [message], isSame = isSamePlace }: Pairing = {},
 ): ReadonlySet<Finding> {
-  const candidates = Map.groupBy(before, ({ finding, message }) => keyOf(finding, message));
+  const entries = before.flatMap((placed) =>
+    [...placed.messages, ...(lengthOf(placed) > 0 ? [ABOUT_LIST] : [])].map((message) => ({
+      message,
+      placed,
+    })),
+  );
+  const candidates = Map.groupBy(entries, ({ placed, message }) => keyOf(placed.finding, message));
   const taken = new Set<Finding>();
   const found = new Set<Finding>();
   for (const placed of now) {
-    const counterpart = wordings(placed.message)
-      .flatMap((message) => candidates.get(keyOf(placed.finding, message)) ?? [])
-      .find((one) => !taken.has(one.finding) && isSame(placed, one));
+    const saying = (message: string): readonly Placed[] =>
+      (candidates.get(keyOf(placed.finding, message)) ?? []).map((entry) => entry.placed);
+    const counterpart = [
+      ...placed.messages.flatMap(wordings).flatMap(saying),
+      ...saying(ABOUT_LIST).filter((longer) => lengthOf(longer) > lengthOf(placed)),
+    ].find((one) => !taken.has(one.finding) && isSame(placed, one));
     if (counterpart === undefined) continue;
     taken.add(counterpart.finding);
     found.add(placed.finding);
@@ -56,28 +71,28 @@ interface Pairing {
   readonly isSame?: (now: Placed, before: Placed) => boolean;
 }
 
-const RBAC = 'rbac.authorization.k8s.io/';
+/** The places of a new object that can be compared with an older one. A finding without a path cannot, if the object has grown. */
+function comparable(now: Reported, before: Reported): readonly Placed[] {
+  const isGrown = hasGrown(now.object, before.object);
+  return placesOf(now).filter(({ finding }) => finding.path !== undefined || !isGrown);
+}
 
 /** The findings of an updated object that its previous version had too. */
 export function keptByUpdate(now: Reported, before: Reported): ReadonlySet<Finding> {
-  if (textAt(now.object, 'apiVersion')?.startsWith(RBAC) !== true)
-    return paired(placesOf(now), placesOf(before));
-  // The same right for more people is a new finding. So is a changed rule of a role, which may have lost its `resourceNames`.
-  if (!isAmong(holdersOf(now.object), holdersOf(before.object))) return new Set();
+  if (!isRbac(now.object)) return paired(comparable(now, before), placesOf(before));
+  if (hasNewHolders(now.object, before.object)) return new Set();
+  // A changed rule of a role may have lost its `resourceNames`, so only an unchanged one keeps its findings.
+  const isNarrowed = grantsNoMore(now.object, before.object);
   const isSame = (a: Placed, b: Placed): boolean =>
-    isSamePath(a.named, b.named) && isSamePlace(a, b) && (a.named.length > 1 || hasNoNewRules(now, before));
-  return paired(placesOf(now), placesOf(before), { isSame });
+    isSamePath(a.named, b.named) && isSamePlace(a, b) && (isNarrowed || a.named.length > 1);
+  const kept = paired(placesOf(now), placesOf(before), { isSame });
+  // A role that grants nothing new has no new fault in its rules, whatever a rule of ours now says about them.
+  const known = new Set(before.findings.filter(denies).map(({ rule }) => rule));
+  const narrowed = placesOf(now).filter(
+    ({ finding, segments }) => isNarrowed && segments[0] === 'rules' && known.has(finding.rule),
+  );
+  return new Set([...kept, ...narrowed.map(({ finding }) => finding)]);
 }
-
-const hasNoNewRules = (now: Reported, before: Reported): boolean =>
-  isAmong(listAt(now.object, 'rules'), listAt(before.object, 'rules'));
-
-/** The subjects of a binding, or the labels that add a role to an aggregated role. Any label can do so. */
-const holdersOf = (object: unknown): readonly unknown[] => [
-  ...listAt(object, 'subjects'),
-  ...listAt(object, 'aggregationRule', 'clusterRoleSelectors'),
-  ...Object.entries(Object(at(object, 'metadata', 'labels'))).filter(([key]) => key.includes('aggregate')),
-];
 
 /** Messages may name their object, so the name and the kind of the new object are also tried as those of the older one. */
 function wordingsFor({ object }: Reported, older: Reported): (message: string) => readonly string[] {
@@ -106,24 +121,20 @@ export function keptFromOwner(made: Reported, owner: Reported, template: string)
 
 /** The findings of a new object that an earlier object of the same workload has too. */
 export const keptFromPredecessor = (made: Reported, predecessor: Reported): ReadonlySet<Finding> =>
-  paired(placesOf(made), placesOf(predecessor), { wordings: wordingsFor(made, predecessor) });
+  paired(comparable(made, predecessor), placesOf(predecessor), { wordings: wordingsFor(made, predecessor) });
 
 /**
- * The findings in containers and volumes that the cluster has added to a pod, such as the proxy of a service mesh, if the predecessor
- * breaks the same rule at the same place. The value may differ, because the cluster chooses it and may have been upgraded.
+ * The findings about the images of containers that the cluster has added to a pod, such as the proxy of a service mesh, if the predecessor
+ * breaks the same rule there. The image may differ, because the cluster chooses it and may have been upgraded.
  */
 export function keptInAdded(made: Reported, predecessor: Reported, template: unknown): ReadonlySet<Finding> {
-  const isAdded = ({ named: [spec = '', list = '', item = ''] }: Placed): boolean =>
-    item.startsWith('[') &&
-    listAt(template, spec, list).every((one) => `[${textAt(one, 'name')}]` !== item) &&
-    ADDED_TO.has(list);
-  const placeKey = ({ finding, named }: Placed): string => JSON.stringify([finding.rule, named]);
-  const known = new Set(placesOf(predecessor).map(placeKey));
-  const kept = placesOf(made).filter((one) => isAdded(one) && known.has(placeKey(one)));
-  return new Set(kept.map(({ finding }) => finding));
+  const isAddedImage = ({ named: [spec = '', list = '', item, member] }: Placed): boolean =>
+    member === 'image' && listAt(template, spec, list).every((one) => `[${textAt(one, 'name')}]` !== item);
+  const anyImage = (placed: Placed): Placed => ({ ...placed, messages: ['any image'] });
+  return paired(placesOf(made).filter(isAddedImage).map(anyImage), placesOf(predecessor).map(anyImage), {
+    isSame: (now, before) => isSamePath(now.named, before.named),
+  });
 }
-
-const ADDED_TO: ReadonlySet<string> = new Set(['containers', 'initContainers', 'volumes']);
 
 /**
  * Whether two objects agree in everything that a template states. Both have passed the same mutating webhooks, so they are compared with

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where a finding is in its object, in a form that can be compared with a finding of another object.
-import { isRecord, textAt } from '../../attest/members.ts';
+import { at, isRecord, textAt } from '../../attest/members.ts';
 import { exactText } from '../record/canonical.ts';
 import type { Finding } from './finding.ts';
 import { valueAt } from './inherited.ts';
@@ -12,8 +12,8 @@ export interface Placed {
   readonly segments: readonly string[];
   /** The same segments, with the name or the content of each list item instead of its position. Removing one item moves the others. */
   readonly named: readonly string[];
-  /** The message without the positions of the path, for the same reason. */
-  readonly message: string;
+  /** The message, and the message without the positions of the path and the number of replicas. */
+  readonly messages: readonly string[];
   readonly value: unknown;
 }
 
@@ -23,21 +23,34 @@ const withoutRandom = (text: string): string =>
 
 /** Looks up the path of a finding in its object. */
 export function placeOf(finding: Finding, object: unknown): Placed {
-  const segments = finding.path?.split('/').slice(1) ?? [];
-  const positions = new Set<string>();
+  const segments = holderOf(finding.path?.split('/').slice(1) ?? [], object);
+  const numbers = new Set([exactText(valueAt(object, ['spec', 'replicas']))]);
   let value = object;
   const named = segments.map((segment) => {
     const isItem = Array.isArray(value);
     value = valueAt(value, [segment]);
     if (!isItem) return segment;
-    positions.add(segment);
+    numbers.add(segment);
     return withoutRandom(`[${textAt(value, 'name') ?? exactText(value)}]`);
   });
-  const message = finding.message.replaceAll(/(?<= )\d+(?=[ :,]|$)/g, (word) =>
-    positions.has(word) ? '#' : word,
-  );
-  return { finding, segments, named, message: withoutRandom(message), value };
+  const message = withoutRandom(finding.message);
+  const masked = message.replaceAll(/(?<= )\d+(?=[ :,]|$)/g, (word) => (numbers.has(word) ? '#' : word));
+  return { finding, segments, named, messages: [...new Set([message, masked])], value };
 }
+
+/**
+ * The path of the container or pod, if a path leads to one of its sections. A rule points at the nearest part that exists, so its path
+ * moves when somebody adds the section to mend another finding.
+ */
+function holderOf(segments: readonly string[], object: unknown): readonly string[] {
+  const holder = segments.slice(0, segments.findLastIndex((segment) => !SECTIONS.has(segment)) + 1);
+  return isRecord(valueAt(object, segments)) && isPodPart(holder, valueAt(object, holder))
+    ? holder
+    : segments;
+}
+
+const isPodPart = (segments: readonly string[], value: unknown): boolean =>
+  CONTAINERS.has(segments.at(-2)) || Array.isArray(at(value, 'containers'));
 
 /** The same place, seen from inside a part of the object, such as its pod template. Undefined if the place is outside that part. */
 export function placeWithin(placed: Placed, pointer: string): Placed | undefined {
@@ -51,13 +64,19 @@ export function placeWithin(placed: Placed, pointer: string): Placed | undefined
 }
 
 const CONTAINERS: ReadonlySet<unknown> = new Set(['containers', 'initContainers', 'ephemeralContainers']);
-const SECTIONS: ReadonlySet<unknown> = new Set(['securityContext', 'resources', 'capabilities', 'metadata']);
+const SECTIONS: ReadonlySet<unknown> = new Set([
+  'securityContext',
+  'capabilities',
+  'resources',
+  'limits',
+  'requests',
+]);
 const FREE_KEYS: ReadonlySet<unknown> = new Set(['labels', 'annotations']);
 
 /**
  * Whether the value that a finding is about has not become worse.
  * - A list may lose items.
- * - Rules point at a container, a pod or one of their sections if something is missing there. The message then says what is missing, and
+ * - Rules point at a container, a pod or `metadata` if something is missing there. The message then says what is missing, and
  *   other members may change.
  * - Of labels and annotations, only the keys that the message names count.
  * - Every other value must be the same.
@@ -70,8 +89,7 @@ export function isValueKept(now: Placed, before: Placed): boolean {
     const named = Object.keys(value).filter((key) => finding.message.includes(key));
     return named.every((key) => value[key] === (isRecord(was) ? was[key] : undefined));
   }
-  const isSection = SECTIONS.has(segments.at(-1)) || CONTAINERS.has(segments.at(-2));
-  if (isRecord(value) && (isSection || Array.isArray(value['containers']))) return true;
+  if (isRecord(value) && (segments.at(-1) === 'metadata' || isPodPart(segments, value))) return true;
   return exactText(value) === exactText(before.value);
 }
 

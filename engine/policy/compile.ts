@@ -5,7 +5,7 @@ import { countsSteps, meterOnce } from '../rego/index.ts';
 import type { RegoModuleInfo, RegoSource, RegoToolchain } from '../toolchain/rego.ts';
 import { entrypointOf, entrypointSource, stylesOf } from './entrypoint.ts';
 import type { Namespaces } from './namespaces/index.ts';
-import { withPhases } from './phase/index.ts';
+import { withCircumstances, withPhases } from './phase/index.ts';
 import { type DataRead, readingsOf } from './reads/index.ts';
 import { kindsNamedBy } from './reads/kinds.ts';
 import type { Entry } from './rule.ts';
@@ -82,7 +82,7 @@ export async function compilePolicy(
   const own =
     extras === undefined ? [] : [...new Set([...extras.entrypoints, ...entrypointsOf(modules)])].sort();
   const offered = chosen(request, entriesOf(modules, request.namespaces), own.length === 0);
-  const phased = withPhases(offered, modules, request.sources);
+  const phased = withCircumstances(withPhases(offered, modules, request.sources), modules, request.sources);
   const { entries, reads } = await readingsOf(request.sources, phased, toolchain);
   const sources = entries.length === 0 ? request.sources : [...request.sources, entrypointSource(entries)];
   const entrypoints = [...stylesOf(entries).map(entrypointOf), ...own];

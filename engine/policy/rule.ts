@@ -36,6 +36,8 @@ export interface Rule {
    * its metadata limits it to pipeline checks.
    */
   readonly actsAt?: 'admission' | 'check';
+  /** Set if any definition reads the requester, the time or attestations. Its findings may then be about the request and not the object. */
+  readonly readsCircumstances?: true;
   /** The kinds of objects that a rule over a set needs. Absent if it needs all. */
   readonly kinds?: readonly string[];
   /** The types of files that a native rule judges instead of Kubernetes objects. */

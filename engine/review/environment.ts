@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Findings that come from the place and the writer of a request, and not from a policy.
 import { ownWriteOf } from '../cluster/index.ts';
+import { enforcementAt, enforceOf, strictestEnforce } from '../decide/enforcement.ts';
 import type { Finding } from '../decide/finding.ts';
 import type { Document } from '../manifest/index.ts';
 import { objectOf } from '../record/set.ts';
 import { groupOf } from '../schema/table.ts';
 import type { Change } from './change.ts';
-import { type EnvironmentRules, generalEnforcement } from './rules.ts';
+import { codesOf, type EnvironmentRules } from './rules.ts';
 
 export const MOVED_RULE = 'environment.moved';
 
@@ -31,7 +32,9 @@ export function movedFindings(
 ): readonly Finding[] {
   if (placement?.isLeaving !== true) return [];
   const results = { deny: 'fail', warn: 'warn', audit: 'skip' } as const;
-  const result = results[generalEnforcement(rules, time)];
+  // Leaving the environment escapes all of its rules, so the strictest one counts.
+  const strictest = strictestEnforce(codesOf(rules).map((code) => enforceOf(rules.enforcement, code)));
+  const result = results[enforcementAt(strictest, time)];
   return [
     {
       rule: MOVED_RULE,

@@ -3,6 +3,7 @@
 import { applyExemptions } from '../decide/exempt.ts';
 import type { Finding } from '../decide/finding.ts';
 import { inheritedOf } from '../decide/inherited.ts';
+import { hasNewHolders } from '../decide/roles.ts';
 import type { Document } from '../manifest/index.ts';
 import type { Stand } from '../people/standing.ts';
 import type { InputFrame } from '../policy/input.ts';
@@ -38,7 +39,7 @@ export function reviewObject(document: Document, about: ObjectFrame): ReviewedOb
   const { rules, change, frame, time } = about;
   const own = rules.isJudgedAsBefore === true ? undefined : ownWriteFinding(change, document);
   if (own !== undefined) return { findings: [own], inputs: [], ran: [own.rule], proofs: [] };
-  const reviewed = evaluate(document, about, earlierOf(change, document));
+  const reviewed = evaluate(document, about, unchangedVersion(document, about));
   const findingsOn = (older: Document, itsFrame: InputFrame): readonly Finding[] =>
     evaluate(older, { ...about, frame: itsFrame }, () => undefined).findings;
   const { findings, proofs } = settleExisting(document, reviewed.findings, {
@@ -51,6 +52,16 @@ export function reviewObject(document: Document, about: ObjectFrame): ReviewedOb
     ...reviewed,
     proofs,
     findings: exempted([...findings, ...movedFindings(rules, change, document, time)], about),
+  };
+}
+
+/** The previous version, if the update changes nothing that matters. A label that aggregates a role gives its rights to more people. */
+function unchangedVersion(document: Document, { rules, change }: ObjectFrame): () => Earlier | undefined {
+  const earlier = earlierOf(change, document);
+  if (rules.isJudgedAsBefore === true) return earlier;
+  return () => {
+    const found = earlier();
+    return found && hasNewHolders(document.value, found.document.value) ? undefined : found;
   };
 }
 

@@ -230,7 +230,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   check:
     'file exclude explain-files fix no-cache schema crds against policy strict-errors env project parameters format all group fail-on record key',
   'verify record': 'namespace trust manifests env cluster at project policy-digest format',
-  audit: 'env project namespaces kubeconfig context cluster without policy format all group fail-on',
+  audit: 'all-roles env project namespaces kubeconfig context cluster without policy format all group fail-on',
   doctor: 'project cluster kubeconfig context configuration no-cluster days format fail-on',
   replay: 'from state policy instead format project trust partial',
   'inputs prune': 'project state dry-run',
@@ -243,7 +243,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'verify image':
     'key trusted-root tuf-mirror type no-log offline format plain-http allow-private token-service',
   serve:
-    'listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger',
+    'warn in-cluster kubeconfig listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger',
   waive: 'object reason ticket expires env key project out',
   waivers: 'env project approvals format',
   approve: 'role comment expires previous env key project state out exclude explain-files crds',

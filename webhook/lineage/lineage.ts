@@ -14,7 +14,10 @@ export interface Lineages {
    * Rejects with {WebhookError} CLUSTER_* if the API server does not answer.
    * @param type `apiVersion/kind` of the new object
    */
-  of(review: Pick<Reviewed, 'uid' | 'namespace' | 'owner'>, type: string): Promise<Lineage | undefined>;
+  of(
+    review: Pick<Reviewed, 'uid' | 'namespace' | 'name' | 'owner'>,
+    type: string,
+  ): Promise<Lineage | undefined>;
   /** The milliseconds since each watch was last confirmed. */
   ages(): readonly (readonly [string, number])[];
   close(): Promise<void>;
@@ -47,7 +50,7 @@ export function openLineages(api: ClusterApi, log: Log): Lineages {
   const sweeping = setInterval(predecessors.sweep, SWEEP_MS).unref();
   const read = sharedReads(api);
   return {
-    async of({ uid, namespace = '', owner }, type) {
+    async of({ uid, namespace = '', name, owner }, type) {
       const kind = OWNER_KINDS.find((one) => one.kind === owner?.kind);
       if (owner === undefined || kind === undefined) return undefined;
       const base = kind.apiVersion === 'v1' ? '/api/v1' : `/apis/${kind.apiVersion}`;
@@ -58,7 +61,7 @@ export function openLineages(api: ClusterApi, log: Log): Lineages {
           Promise.race([listed, sleep(WITHIN_MS, undefined, { ref: false })]),
         ]);
         if (textAt(stored, 'metadata', 'uid') !== owner.uid) return undefined;
-        const predecessor = predecessors.of(stored, type);
+        const predecessor = predecessors.of(stored, type, name);
         return { owner: storedText(stored), ...(predecessor === undefined ? {} : { predecessor }) };
       } catch (error) {
         log(failureEvent(error, { about: 'owner', uid }));

@@ -16,8 +16,8 @@ export interface Stored {
 export interface Predecessors {
   /** Notes a stored object of the type `apiVersion/kind`. */
   see(type: string, object: unknown): Stored;
-  /** The JSON of the latest object of a type that this owner has made, or else another owner of the same workload. */
-  of(owner: unknown, type: string): string | undefined;
+  /** The JSON of the latest object of a type that this owner has made, or else another owner of the same workload. `name` is the new object's. */
+  of(owner: unknown, type: string, name: string): string | undefined;
   /** Forgets owners without objects, if their workload has a later owner, or if they are too old or too many. */
   sweep(): void;
 }
@@ -63,6 +63,8 @@ export function openPredecessors({
   readonly nowMs: () => number;
 }): Predecessors {
   const byOwner = new Map<string, Latest>();
+  /** The pods of StatefulSets by `uid of the owner/name`. In a partitioned rollout, each pod returns in the revision that it had. */
+  const bySlot = new Map<string, Latest>();
 
   /** An object that is older than its owner was adopted. It proves nothing, because anybody can hand a new owner an old pod. */
   function workloadOf(latest: Latest, ownerUid: string): string | undefined {
@@ -78,8 +80,7 @@ export function openPredecessors({
     const owner = ownerOf(object);
     const seen = { uid, created, ownerUid: owner?.uid };
     if (owner === undefined || !OWNER_KINDS.some(({ kind }) => kind === owner.kind)) return seen;
-    let latest = byOwner.get(owner.uid);
-    if (latest === undefined || (latest.uid !== uid && latest.created < created)) {
+    const noted = (): Latest => {
       const slash = type.lastIndexOf('/');
       const json = storedText({
         apiVersion: type.slice(0, slash),
@@ -87,15 +88,21 @@ export function openPredecessors({
         ...Object(object),
       });
       const ownerAt = [`${owner.apiVersion}/${owner.kind}`, `${namespace}/${owner.name}`] as const;
-      latest = { type, key: `${namespace}/${name}`, uid, created, json, owner: ownerAt };
-      byOwner.set(owner.uid, latest);
-    }
+      return { type, key: `${namespace}/${name}`, uid, created, json, owner: ownerAt };
+    };
+    const known = byOwner.get(owner.uid);
+    const latest = known === undefined || known.created < created ? noted() : known;
+    byOwner.set(owner.uid, latest);
     workloadOf(latest, owner.uid);
+    const slot = `${owner.uid}/${name}`;
+    if (owner.kind === 'StatefulSet' && bySlot.get(slot)?.uid !== uid)
+      bySlot.set(slot, latest.uid === uid ? latest : noted());
     return seen;
   }
 
-  function of(owner: unknown, type: string): string | undefined {
-    const own = byOwner.get(textAt(owner, 'metadata', 'uid') ?? '');
+  function of(owner: unknown, type: string, name: string): string | undefined {
+    const ownerUid = textAt(owner, 'metadata', 'uid') ?? '';
+    const own = bySlot.get(`${ownerUid}/${name}`) ?? byOwner.get(ownerUid);
     if (own?.type === type && own.created >= (textAt(owner, 'metadata', 'creationTimestamp') ?? ''))
       return own.json;
     const workload = ownerOf(owner)?.uid;
@@ -119,6 +126,7 @@ export function openPredecessors({
       if (latest.goneSinceMs === undefined) continue;
       if (isReplaced || nowMs() - latest.goneSinceMs > KEEP_MS || ++gone > MOST_GONE) byOwner.delete(uid);
     }
+    for (const slot of bySlot.keys()) if (!byOwner.has(slot.slice(0, slot.indexOf('/')))) bySlot.delete(slot);
   }
 
   return { see, of, sweep };

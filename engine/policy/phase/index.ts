@@ -58,6 +58,29 @@ export function withPhases(
   );
 }
 
+const CIRCUMSTANCES = /\buserInfo\b|\bnow_ns\b|\binput\W{1,3}claims\b|\bcontext\W{1,8}time\b/;
+
+/** Removes only comments, so that `not` and `object.get(input, "claims", [])` count as reading too. */
+const withoutComments = (text: string): string =>
+  text.replace(/"(?:[^"\\\n]|\\.)*"|#.*$/gm, (found) => (found.startsWith('#') ? '' : found));
+
+/** Marks rules of which any definition reads the requester, the time or attestations. */
+export function withCircumstances(
+  entries: readonly Entry[],
+  modules: readonly RegoModuleInfo[],
+  sources: readonly RegoSource[],
+): readonly Entry[] {
+  if (!sources.some(({ text }) => CIRCUMSTANCES.test(text))) return entries;
+  const parts = modules.flatMap((module) => partsOf(module, sources, withoutComments));
+  const reading = readersOf(parts, CIRCUMSTANCES, 'some');
+  const codes = new Set(
+    entries.filter(({ path }) => reading.has(path.join('.'))).map(({ rule }) => rule.code),
+  );
+  return entries.map((entry) =>
+    codes.has(entry.rule.code) ? { ...entry, rule: { ...entry.rule, readsCircumstances: true } } : entry,
+  );
+}
+
 /** One definition of a rule. A rule may have several and holds if one of them holds. */
 interface Part {
   readonly package: string;
@@ -70,8 +93,8 @@ interface Part {
   readonly file: string;
 }
 
-function partsOf(module: RegoModuleInfo, sources: readonly RegoSource[]): readonly Part[] {
-  const file = codeOf(sources.find((source) => source.file === module.file)?.text ?? '');
+function partsOf(module: RegoModuleInfo, sources: readonly RegoSource[], read = codeOf): readonly Part[] {
+  const file = read(sources.find((source) => source.file === module.file)?.text ?? '');
   const lines = file.split('\n');
   const starts = [...new Set(module.rules.map(({ line }) => line))].sort((a, b) => a - b);
   return module.rules.flatMap(({ name, line }) => {
@@ -102,10 +125,14 @@ const codeOf = (text: string): string =>
     .replace(/\bnot\s[^\n;}]*/g, '');
 
 /**
- * Returns the rules (`package.name`) in which every definition reads a matching expression, directly or through other
+ * Returns the rules (`package.name`) in which every definition, or some, reads a matching expression, directly or through other
  * rules.
  */
-function readersOf(parts: readonly Part[], read: RegExp): ReadonlySet<string> {
+function readersOf(
+  parts: readonly Part[],
+  read: RegExp,
+  which: 'every' | 'some' = 'every',
+): ReadonlySet<string> {
   const open = Map.groupBy(parts, (part) => `${part.package}.${part.name}`);
   const found = new Map<string, Part>();
   const isReading = (part: Part): boolean =>
@@ -114,7 +141,7 @@ function readersOf(parts: readonly Part[], read: RegExp): ReadonlySet<string> {
   do {
     size = found.size;
     for (const [name, [first, ...more]] of open)
-      if (first !== undefined && !found.has(name) && [first, ...more].every(isReading))
+      if (first !== undefined && !found.has(name) && [first, ...more][which](isReading))
         found.set(name, first);
   } while (found.size > size);
   return new Set(found.keys());

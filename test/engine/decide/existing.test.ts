@@ -91,6 +91,47 @@ describe('a finding of an update', () => {
     expect(pathsOf(keptByUpdate(now, before))).toEqual(['/spec/volumes/0/hostPath']);
   });
 
+  it('stays the same when the section that it asks for is added', () => {
+    const before = said(web({}), ['/spec/containers/0']);
+    const now = said(web({ securityContext: { capabilities: {} } }), [
+      '/spec/containers/0/securityContext/capabilities',
+    ]);
+    expect([...keptByUpdate(now, before)]).toEqual(now.findings);
+  });
+
+  it('may quote the number of replicas, a number that is also a position, or the items of a list that lost one', () => {
+    const before = said(
+      pod({ replicas: 3, containers: [{ name: 'web' }], ips: ['a', 'b'] }),
+      ['/spec', 'the 3 pods'],
+      ['/spec/containers/0', 'user 0'],
+      ['/spec/ips', 'a, b'],
+    );
+    const now = said(
+      pod({ replicas: 2, containers: [{ name: 'proxy' }, { name: 'web' }], ips: ['a'] }),
+      ['/spec', 'the 2 pods'],
+      ['/spec/containers/1', 'user 0'],
+      ['/spec/ips', 'a'],
+    );
+    expect([...keptByUpdate(now, before)]).toEqual(now.findings);
+  });
+
+  it.each<[string, object, boolean]>([
+    ['a new tag and digest', web({ image: 'example:5000/web:2@sha256:b' }), true],
+    ['another repository', web({ image: 'example:5000/other:1' }), false],
+    [
+      'a second container',
+      pod({ containers: ['web', 'more'].map((name) => ({ name, image: 'example:5000/web:1' })) }),
+      false,
+    ],
+    ['a new host path', pod({ volumes: [volume('v', '/')] }), false],
+  ])('without a path, after %s', (_, now, isKept) => {
+    const inTemplate = (object: object): Reported =>
+      said({ spec: { replicas: 1, template: object } }, [undefined]);
+    expect(keptByUpdate(inTemplate(now), inTemplate(web({ image: 'example:5000/web:1' }))).size).toBe(
+      isKept ? 1 : 0,
+    );
+  });
+
   it('does not count a mere warning of the previous version', () => {
     const before = said(pod({}), ['/spec']);
     const warned = {
@@ -126,6 +167,20 @@ describe('a finding about a role or a binding', () => {
   it.each<[string, string, object, object, boolean]>([
     ['fewer subjects', '/roleRef/name', binding('a', 'b'), binding('a'), true],
     ['another subject', '/roleRef/name', binding('a'), binding('a', 'b'), false],
+    [
+      'a rule that grants less',
+      '/rules/0/verbs',
+      rbac({ rules: [all] }),
+      rbac({ rules: [{ ...all, verbs: ['get'] }] }),
+      true,
+    ],
+    [
+      'a rule for another name',
+      '/rules/0/verbs',
+      rbac({ rules: [all] }),
+      rbac({ rules: [{ ...all, resourceNames: ['b'] }] }),
+      false,
+    ],
     ['another rule beside it', '/rules/0/verbs', rbac({ rules: [all] }), rbac({ rules: [all, {}] }), true],
     [
       'a rule that lost its resourceNames',
@@ -200,16 +255,17 @@ describe('a finding of an object that a controller makes', () => {
     expect(pathsOf(kept)).toEqual(['/spec/volumes/0/long']);
   });
 
-  it('may have a new value only in a container that the cluster adds, and only where the predecessor broke the rule', () => {
+  it('may have a new value only as the image of an added container, and only if the predecessor broke the rule there', () => {
     const paths = [
-      '/spec/containers/0/privileged',
-      '/spec/containers/1/privileged',
       '/spec/containers/0/image',
+      '/spec/containers/1/image',
+      '/spec/containers/0/privileged',
       '/spec',
     ];
     const now = said(made, ...paths.map((path) => [path, 'new'] as const), [undefined]);
-    const before = said(made, ...paths.toSpliced(2, 1).map((path) => [path] as const), [undefined]);
-    expect(pathsOf(keptInAdded(now, before, template))).toEqual(['/spec/containers/0/privileged']);
+    const before = said(made, ...paths.map((path) => [path] as const), [undefined]);
+    expect(pathsOf(keptInAdded(now, before, template))).toEqual(['/spec/containers/0/image']);
+    expect(pathsOf(keptInAdded(now, said(made, ['/spec/containers/1/image']), template))).toEqual([]);
   });
 });
 

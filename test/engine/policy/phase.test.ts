@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterAll, expect, it } from '@jest/globals';
 import { rulesOf } from '../../../engine/policy/index.ts';
+import { withCircumstances } from '../../../engine/policy/phase/index.ts';
+import { entriesOf } from '../../../engine/policy/style.ts';
 import { openRegoToolchain } from '../../../engine/toolchain/rego.ts';
 import { findInstallation } from '../../../project/installation.ts';
 
@@ -87,4 +89,19 @@ it('a misspelt phase in metadata is an error', async () => {
     code: 'POLICY_METADATA',
     problems: [{ message: 'metadata "custom.acts_at" must be admission or check: "admision"' }],
   });
+});
+
+it('tells which rules read the user, the time or attestations in any definition', async () => {
+  const plain = 'deny contains "x" if input.object.spec.hostPID\n';
+  const sources = [
+    native('who', `${plain}deny contains "y" if not "admins" in input.request.userInfo.groups`),
+    native('when', `${plain}late if input.context.time > "2027"\ndeny contains "y" if late`),
+    native('clock', 'deny contains "y" if time.now_ns() > 0'),
+    native('signed', 'deny contains "y" if count(object.get(input, "claims", [])) == 0'),
+    native('plain', `# userInfo is not read\n${plain}`),
+  ];
+  const modules = await toolchain.parse(sources);
+  const entries = withCircumstances(entriesOf(modules, { names: [], all: false }), modules, sources);
+  const marked = entries.filter(({ rule }) => rule.readsCircumstances).map(({ rule }) => rule.code);
+  expect(marked.sort()).toEqual(['own.clock', 'own.signed', 'own.when', 'own.who']);
 });

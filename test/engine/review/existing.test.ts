@@ -34,6 +34,12 @@ const native = (say: Say): Policy =>
 const onlyIf = (holds: (input: JsonObject) => boolean): Policy =>
   native((input) => (holds(input) ? hostPid(input) : []));
 
+const circumstantial = (say: Say): Policy => {
+  const policy = native(say);
+  const rules = policy.rules.map((rule) => ({ ...rule, readsCircumstances: true as const }));
+  return { ...policy, rules };
+};
+
 const spec = (image = 'a', hostPID = true): JsonObject => ({ hostPID, containers: [{ name: 'web', image }] });
 const replicaSet = (template = spec(), replicas = 1): JsonObject => ({
   apiVersion: 'apps/v1',
@@ -150,6 +156,38 @@ describe('a pod that breaks a rule for pods alone', () => {
     );
   });
 
+  it('of a DaemonSet is allowed on another node than its predecessor', () => {
+    const on = (node: string): JsonObject => ({ ...spec(), affinity: { node } });
+    const owner = { ...replicaSet(on('any')), kind: 'DaemonSet' };
+    const [made, before] = [pod({ kind: 'DaemonSet' }, on('a')), pod({ kind: 'DaemonSet' }, on('b'))];
+    expect(outcome(made, account('daemon-set-controller'), lineageOf(owner, before), { policies })).toBe(
+      'allow owner predecessor',
+    );
+  });
+
+  it('inherits no missing attestation from the other image of a sidecar', () => {
+    const meshed = (image: string): JsonObject =>
+      pod(
+        {},
+        {
+          containers: [
+            { name: 'web', image: 'a' },
+            { name: 'proxy', image },
+          ],
+        },
+      );
+    const unsigned: Say = ({ object }) =>
+      textAt(object, 'kind') === 'Pod' ? [{ msg: 'wrong', path: '/spec/containers/1/image' }] : [];
+    const more = {
+      ...lineageOf(replicaSet({ containers: [{ name: 'web', image: 'a' }] }), meshed('old')),
+      claims: new Map(),
+    };
+    expect(outcome(meshed('new'), CONTROLLER, more, { policies: [native(unsigned)] })).toBe(
+      'allow owner predecessor',
+    );
+    expect(outcome(meshed('new'), CONTROLLER, more, { policies: [circumstantial(unsigned)] })).toBe('deny');
+  });
+
   it('after a change of the template is allowed only with "existing: warn"', () => {
     const changed = lineageOf(replicaSet(), pod({}, spec('older')));
     expect(outcome(pod(), CONTROLLER, changed, { policies })).toBe('deny');
@@ -181,6 +219,34 @@ describe('an update that keeps a finding', () => {
     const policy = native(hostPid);
     const rules = policy.rules.map((rule) => ({ ...rule, actsAt: 'admission' as const }));
     expect(outcome(next, 'alice', from, { existing: 'warn', policies: [{ ...policy, rules }] })).toBe('deny');
+  });
+
+  it('is denied for people if any definition of the rule reads the user, the time or attestations', () => {
+    expect(outcome(next, 'alice', from, { existing: 'warn', policies: [circumstantial(hostPid)] })).toBe(
+      'deny',
+    );
+    const aboutImage = circumstantial(() => [
+      { msg: 'too old', path: '/spec/template/spec/containers/0/image' },
+    ]);
+    expect(outcome(next, 'alice', from, { existing: 'warn', policies: [aboutImage] })).toBe(
+      'allow previous-version',
+    );
+  });
+
+  it('is denied if a label aggregates an old role into another', () => {
+    const role = (labels: JsonObject): JsonObject => ({
+      apiVersion: 'rbac.authorization.k8s.io/v1',
+      kind: 'ClusterRole',
+      metadata: { name: 'all', labels },
+      rules: [{ verbs: ['*'] }],
+    });
+    const policies = [native(() => [{ msg: 'allows all', path: '/rules/0/verbs' }])];
+    const labelled = (labels: JsonObject): string =>
+      outcome(role(labels), 'alice', updating(role({})), { policies, existing: 'warn' });
+    expect([
+      labelled({ team: 'a' }),
+      labelled({ 'rbac.authorization.k8s.io/aggregate-to-view': 'true' }),
+    ]).toEqual(['allow previous-version', 'deny']);
   });
 
   it('is judged as before when an old record is replayed', () => {

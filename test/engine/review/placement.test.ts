@@ -60,6 +60,13 @@ describe('a Project with a selector', () => {
     },
   );
 
+  it('denies labels that leave the environment while any one rule denies', () => {
+    const leaving = changeIn('shop', { placement: { environment: 'gold', isLeaving: true } });
+    expect(outcome(leaving, { enforcement: { '*': 'audit', 'main.deny': 'deny' } })[1]).toBe(
+      'environment.moved fail',
+    );
+  });
+
   it('denies labels that take a namespace out, unless the environment warns or the user is exempt', () => {
     const requester = { uid: 'a', username: 'alice', isAuthenticated: false };
     const leaving = changeIn('shop', { placement: { environment: 'gold', isLeaving: true }, requester });

@@ -34,7 +34,8 @@ function cluster() {
     store: (type: string, one: object) =>
       void objects.set(`${type} shop/${textAt(one, 'metadata', 'name')}`, predecessors.see(type, one)),
     remove: (type: string, name: string) => objects.delete(`${type} shop/${name}`),
-    podOf: (owner: object) => textAt(JSON.parse(predecessors.of(owner, POD) ?? '{}'), 'metadata', 'name'),
+    podOf: (owner: object, name = 'new') =>
+      textAt(JSON.parse(predecessors.of(owner, POD, name) ?? '{}'), 'metadata', 'name'),
     of: predecessors.of,
   };
 }
@@ -46,7 +47,7 @@ describe('the predecessor of a pod', () => {
     const { store, of } = cluster();
     store(POD, object('db-1', 3, 'StatefulSet', 'db'));
     store(POD, object('db-0', 2, 'StatefulSet', 'db'));
-    const found = JSON.parse(of(db, POD) ?? '');
+    const found = JSON.parse(of(db, POD, 'db-2') ?? '');
     expect([
       found.apiVersion,
       found.kind,
@@ -54,6 +55,12 @@ describe('the predecessor of a pod', () => {
       found.status,
       found.metadata.managedFields,
     ]).toEqual(['v1', 'Pod', 'db-1', undefined, undefined]);
+  });
+
+  it('of a StatefulSet is the earlier pod of the same name', () => {
+    const { store, podOf } = cluster();
+    for (const index of [0, 1]) store(POD, object(`db-${index}`, 2 + index, 'StatefulSet', 'db'));
+    expect(podOf(db, 'db-0')).toBe('db-0');
   });
 
   it('is never a pod that is older than its owner, or one of a custom workload', () => {
