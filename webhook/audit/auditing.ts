@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { extname } from 'node:path';
+import { isNativeError } from 'node:util/types';
 import type { ImageDigest } from '../../attest/image/index.ts';
+import { textAt } from '../../attest/members.ts';
 import { openThread } from '../../attest/thread.ts';
 import { ALL_ERRORS, type PackedError } from '../admission/packed_error.ts';
 import { WebhookError } from '../error.ts';
@@ -23,21 +25,21 @@ const FILE = `./auditing_worker${extname(import.meta.url).replace('cjs', 'js')}`
 
 /** Each scan has a new thread, so that a server holds no memory for audits between them. */
 export function openAuditing(data: AuditingData): Auditing {
-  let isEnded = false;
+  let end: WebhookError | undefined;
   const thread = openThread<AuditQuestion, AuditAnswer, PackedError>({
     file: new URL(FILE, import.meta.url),
     data,
     heapMib: HEAP_MIB,
     errors: ALL_ERRORS,
     ended: (cause) => {
-      isEnded = true;
-      return ended(cause);
+      end ??= ended(cause);
+      return end;
     },
   });
   async function ask<T>(question: AuditQuestion, pick: (answer: AuditAnswer) => T | undefined): Promise<T> {
     // A new thread would have no page, and would report it as empty.
-    const answer = isEnded ? undefined : pick(await thread.ask(question));
-    if (answer === undefined) throw ended();
+    const answer = end === undefined ? pick(await thread.ask(question)) : undefined;
+    if (answer === undefined) throw end ?? ended();
     return answer;
   }
   return {
@@ -45,14 +47,17 @@ export function openAuditing(data: AuditingData): Auditing {
     images: (namespace, registries) => ask({ namespace, registries }, ({ images }) => images),
     judge: (facts) => ask({ facts }, ({ judged }) => judged),
     end: () => {
-      isEnded = true;
+      end ??= ended();
       return thread.end();
     },
   };
 }
 
-const ended = (cause?: unknown): WebhookError =>
-  new WebhookError('INTERNAL', 'the thread of the audit has ended', {
+/** The message of the cause is left out, because it may quote an object. */
+function ended(cause?: unknown): WebhookError {
+  const why = textAt(Object(cause), 'code') ?? (isNativeError(cause) ? cause.name : 'stopped');
+  return new WebhookError('INTERNAL', `the thread of the audit has ended (${why})`, {
     hint: 'if this continues, look for a policy that uses a lot of memory',
     cause,
   });
+}

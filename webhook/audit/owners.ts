@@ -43,10 +43,16 @@ export function openOwners(): Owners {
     unreported(resource, document, findings) {
       const ofOwner = reportedFor(document);
       const reported = ofOwner ?? new Set<string>();
-      const added = findings.filter((finding) => !reported.has(keyOf(finding, document)));
-      for (const finding of added) reported.add(keyOf(finding, document));
+      const added = findings.filter((one) => !keysOf(one, document).some((key) => reported.has(key)));
+      for (const one of added)
+        if (!isExcused(one)) for (const key of keysOf(one, document)) reported.add(key);
+      // An exemption or a waiver covers the objects that this one owns, but not the other objects of its owner.
+      const excused = added.filter(isExcused).flatMap((one) => keysOf(one, document));
       if (OWNER_RESOURCES.includes(resource))
-        workloads.set(`${document.id?.namespace}/${textAt(document.value, 'metadata', 'uid')}`, reported);
+        workloads.set(
+          `${document.id?.namespace}/${textAt(document.value, 'metadata', 'uid')}`,
+          excused.length === 0 ? reported : new Set([...reported, ...excused]),
+        );
       return ofOwner !== undefined && added.length === 0 ? undefined : added;
     },
   };
@@ -56,8 +62,14 @@ const isRevision = ({ id, value }: Document): boolean =>
   id?.kind === 'ControllerRevision' ||
   (id?.kind === 'ReplicaSet' && at(value, 'spec', 'replicas') === 0 && !at(value, 'status', 'replicas'));
 
-/** The same fault has another path in a pod than in a template, and a message may begin with the kind and name of its object. */
-function keyOf({ rule, result, message }: Finding, { id }: Document): string {
-  const general = message.replace(`${id?.kind} ${id?.name}`, '').replace(`${id?.kind} "${id?.name}"`, '');
-  return hash('sha256', `${rule} ${result} ${general}`, 'base64');
+const isExcused = ({ exemption, waiver }: Finding): boolean =>
+  exemption !== undefined || waiver !== undefined;
+
+/**
+ * Two findings are the same fault if they share a key. The path is no part of it, because a pod has other paths than a template.
+ * The second key is for messages that name their own object.
+ */
+function keysOf({ rule, message }: Finding, { id }: Document): readonly string[] {
+  const general = id === undefined ? message : message.replace(id.name, '').replace(id.kind, '');
+  return [message, general].map((text) => hash('sha256', `${rule} ${text}`, 'base64'));
 }

@@ -10,8 +10,8 @@ import { type Serve, type ServeSettings, serveSettings, startServe } from '../se
 /** A running server. */
 export interface Replica extends Serve {
   readonly settings: ServeSettings;
-  /** The lines of its log about audits with this result. */
-  readonly logged: (result: string) => readonly unknown[];
+  /** The lines of its log about audits with one of these results. */
+  readonly logged: (...results: string[]) => readonly unknown[];
   /** The value of a time series without the prefix `countersign_`. Undefined if there is none. */
   readonly metric: (series: string) => Promise<number | undefined>;
 }
@@ -30,13 +30,15 @@ export async function startReplica(
   return {
     ...serve,
     settings,
-    logged: (result) =>
+    logged: (...results) =>
       serve.running
         .output()
         .split('\n')
         .filter((line) => line.startsWith('{') && line.endsWith('}'))
         .map((line): unknown => JSON.parse(line))
-        .filter((line) => field(line, 'event') === 'audit' && field(line, 'result') === result),
+        .filter(
+          (line) => field(line, 'event') === 'audit' && results.includes(String(field(line, 'result'))),
+        ),
     metric: async (series) => {
       const start = `countersign_${series} `;
       const line = (await metricsOf(serve, settings)).split('\n').find((one) => one.startsWith(start));

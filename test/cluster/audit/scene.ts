@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { JUDGED } from '../../../webhook/manifest.ts';
 import { grant, serviceAccount } from '../accounts.ts';
-import { type Access, call, field, must } from '../api.ts';
+import { type Access, call, must } from '../api.ts';
 import type { Tally } from '../checks/tally.ts';
 import { waitFor } from '../process.ts';
 import { createNamespace, waitUntilReady } from '../workloads.ts';
@@ -122,10 +122,7 @@ export async function setUp(admin: Access, directory: string): Promise<Access> {
  * The replica must be the only one, and its interval must be longer than the test.
  */
 export async function scanAgain(admin: Access, replica: Replica): Promise<unknown> {
-  const scans = (): readonly unknown[] =>
-    [...replica.logged('complete'), ...replica.logged('incomplete')].sort((a, b) =>
-      String(field(a, 'time')).localeCompare(String(field(b, 'time'))),
-    );
+  const scans = (): readonly unknown[] => replica.logged('complete', 'incomplete');
   const before = scans().length;
   await call(admin, 'DELETE', LEASE);
   return waitFor('another scan', () => scans()[before], { ...PATIENCE, running: replica.running });

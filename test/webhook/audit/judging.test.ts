@@ -2,7 +2,7 @@
 // From the pages of a listing to the contents of reports.
 import { describe, expect, it } from '@jest/globals';
 import { textsAt } from '../../../attest/members.ts';
-import { openJudge } from '../../../engine/review/index.ts';
+import { type EnvironmentRules, openJudge } from '../../../engine/review/index.ts';
 import { type Draft, REPORT_BYTES } from '../../../webhook/audit/drafts.ts';
 import { type NamespaceFacts, pageJudge } from '../../../webhook/audit/judging.ts';
 import { readPage } from '../../../webhook/audit/page.ts';
@@ -25,8 +25,8 @@ const item = (name: string, faults: readonly string[], owner?: string, more: obj
 });
 
 /** Returns a function that judges one page and gives its finished reports. */
-function scanOf(known: NamespaceFacts = { change: {} }, policies = [POLICY]) {
-  const judge = pageJudge(openJudge({ policies, enforcement: {} }), new Map());
+function scanOf(known: NamespaceFacts = { change: {} }, rules: Partial<EnvironmentRules> = {}) {
+  const judge = pageJudge(openJudge({ policies: [POLICY], enforcement: {}, ...rules }), new Map());
   const namespaces = new Map([
     ['shop', known],
     ['other', known],
@@ -53,6 +53,27 @@ describe('the findings of a workload', () => {
     expect(lines(scan('Pod', pods))).toEqual(['a fail: sidecar']);
   });
 
+  it('are the same if their messages differ only by the object that they name', () => {
+    const scan = scanOf();
+    scan('Deployment', [item('web', ['Deployment web is root', 'container web is large'])]);
+    expect(
+      lines(scan('Pod', [item('web-1', ['Pod web-1 is root', 'container web is large'], 'web')])),
+    ).toEqual([]);
+  });
+
+  it('are exempt with their owner, but not with another object of that owner', () => {
+    const exemptions = [{ reason: 'agreed', until: '2999-01-01', names: ['agent', 'job-1'] }];
+    const scan = scanOf({ change: {} }, { exemptions });
+    const skip = 'skip: root (exempt until 2999-01-01: agreed)';
+    expect(lines(scan('CronJob', [item('agent', ['root']), item('cron', [])]))[0]).toBe(`agent ${skip}`);
+    const jobs = [
+      item('job-0', ['root'], 'agent'),
+      item('job-1', ['root'], 'cron'),
+      item('job-2', ['root'], 'cron'),
+    ];
+    expect(lines(scan('Job', jobs))).toEqual([`job-1 ${skip}`, 'job-2 fail: root']);
+  });
+
   it('are not hidden by a reference to an owner that is unknown, clean or in another namespace', () => {
     const scan = scanOf();
     const elsewhere = { metadata: { name: 'far', namespace: 'other', uid: 'far' }, faults: ['root'] };
@@ -73,7 +94,7 @@ describe('an object without an answer', () => {
       scanOf({ change: {}, unproved: new Map([[digest, 'no registry']]) }),
       'no registry [CLAIMS_UNAVAILABLE]',
     ],
-    [scanOf({ change: {} }, []), 'no rule was evaluated [INTERNAL]'],
+    [scanOf({ change: {} }, { policies: [] }), 'no rule was evaluated [INTERNAL]'],
   ])('gets an error and no pass (%#)', (scan, why) => {
     expect(lines(scan('Pod', pods))).toEqual([`a error: the object was not judged: ${why}`]);
   });
