@@ -6,7 +6,6 @@ import type { Running } from '../cluster/process.ts';
 
 /** A program that can be harmed. */
 export interface Victim {
-  readonly pid: () => number;
   readonly signal: (signal: 'SIGSTOP' | 'SIGCONT') => void;
   /** Ends the program with SIGKILL. It stays down until `revive`. */
   readonly kill: () => Promise<void>;
@@ -14,7 +13,10 @@ export interface Victim {
 }
 
 /** Starts a program again when it ends by itself, as a kubelet does. `ended` is told about each such end. */
-export function supervise(first: Running, ended: (running: Running) => void): Victim {
+export function supervise(
+  first: Running,
+  ended: (running: Running) => void,
+): Victim & { readonly pid: () => number } {
   let running = first;
   let isWanted = true;
   setInterval(() => {
@@ -38,13 +40,9 @@ export function supervise(first: Running, ended: (running: Running) => void): Vi
 
 /** PostgreSQL with all its processes. Each of them has a process group of its own, so they are found by their parent. */
 export function postgresVictim(postgres: Postgres): Victim {
-  const pid = (): number => {
-    const found = postgres.pid();
-    if (found === undefined) throw new Error('PostgreSQL has no process');
-    return found;
-  };
   const signal = (name: NodeJS.Signals): void => {
-    for (const one of [pid(), ...childrenOf(pid())]) {
+    const pid = postgres.pid();
+    for (const one of pid === undefined ? [] : [pid, ...childrenOf(pid)]) {
       try {
         process.kill(one, name);
       } catch {
@@ -55,7 +53,6 @@ export function postgresVictim(postgres: Postgres): Victim {
   // A stopped server would outlive this process, because it could not act on the signal that ends it.
   process.on('exit', () => signal('SIGCONT'));
   return {
-    pid,
     signal,
     kill: async () => {
       signal('SIGSTOP');

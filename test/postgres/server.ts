@@ -18,7 +18,7 @@ export const HAS_POSTGRES = ['postgres', 'initdb'].every(
 export interface Server {
   /** Makes a database of its own and returns its address. */
   database(): Promise<string>;
-  /** The process id of the running server. */
+  /** The process id; undefined while the server is down. */
   pid(): number | undefined;
   /** Ends it at once, as a crash does. */
   crash(): Promise<void>;
@@ -109,7 +109,7 @@ export async function startServer(): Promise<Server> {
   await start();
   return {
     start,
-    pid: () => child?.pid,
+    pid: () => (child?.exitCode === null && child.signalCode === null ? child.pid : undefined),
     // SIGQUIT: every backend ends at once, nothing is written any more; the next start recovers from the log.
     crash: () => end('SIGQUIT'),
     stop: async () => {
