@@ -23,6 +23,7 @@ export interface ScanParts {
   /** The Lease of the audit, which is the subject of results about the scan itself. */
   readonly lease: ReportResult['resources'][0];
   readonly now: () => Date;
+  readonly wait: (ms: number) => Promise<void>;
 }
 
 /** The outcome of a scan. It is complete if it has no failures. */
@@ -50,7 +51,7 @@ export async function scan(parts: ScanParts): Promise<Scanned> {
     if (failures.length < MOST_FAILURES)
       failures.push({ ...failure, message: `${about}: ${failure.message}` });
   };
-  const kinds = await openReports(api.ask, failed);
+  const kinds = await openReports(patient(api.ask, parts.wait), failed);
   const writing = openWriting(kinds, { now, failed });
   const totals = { objects: 0, summary: emptySummary() };
   try {
@@ -67,6 +68,21 @@ export async function scan(parts: ScanParts): Promise<Scanned> {
   await writing.put([draftOf(undefined, reportName(STATUS), statusOf(failures, totals, parts))]);
   const apis = [...new Set(kinds.map(({ apiVersion }) => apiVersion))];
   return { ...totals, ...writing.counts, apis, failures };
+}
+
+const BUSY = { retries: 10, waitMs: 1_000 } as const;
+
+/** Repeats a request that the API server was too busy for. It also answers so for some seconds after a report API is installed. */
+function patient(ask: ClusterApi['ask'], wait: ScanParts['wait']): ClusterApi['ask'] {
+  return async (request) => {
+    for (let retries = 0; ; retries++)
+      try {
+        return await ask(request);
+      } catch (error) {
+        if (retries === BUSY.retries || !failureOf(error).message.includes(': HTTP 429')) throw error;
+        await wait(BUSY.waitMs);
+      }
+  };
 }
 
 function inOrder(resources: readonly Resource[]): readonly Resource[] {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the scans of a server: on the replica that holds the Lease, one after the other.
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { JudgeParts } from '../../engine/review/packed.ts';
 import type { AskedOf } from '../claims/scope.ts';
 import type { Connection } from '../cluster/connection.ts';
@@ -43,6 +44,9 @@ export interface AuditService {
 
 const LEASE = 'countersign-audit';
 
+/** A waiting scan does not keep a stopping server alive. */
+const wait = (ms: number): Promise<void> => sleep(ms, undefined, { ref: false });
+
 /** @throws {WebhookError} CLUSTER_RESOURCE if `without` names a resource that is never judged */
 export function openAudit({ everyMs, without }: AuditSettings, server: AuditParts): AuditService {
   refuseUnknownResources(without);
@@ -75,7 +79,7 @@ export function openAudit({ everyMs, without }: AuditSettings, server: AuditPart
     // A scan ends for good when the Lease is lost or the server stops, even if this replica gets the Lease again.
     const isCurrent = (): boolean => running === auditing && candidate.isHeld();
     const factsOf = factsFor(current, auditing, server);
-    const scanned = await scan({ api: fenced(api, isCurrent), auditing, factsOf, without, lease, now });
+    const scanned = await scan({ api: fenced(api, isCurrent), auditing, factsOf, without, lease, now, wait });
     if (isCurrent()) status.scanned(scanned, performance.now() - startedMs);
     if (running === auditing) endScan();
   }

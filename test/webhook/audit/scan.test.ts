@@ -6,6 +6,7 @@ import type { Auditing } from '../../../webhook/audit/auditing.ts';
 import { draftOf } from '../../../webhook/audit/drafts.ts';
 import { auditResult } from '../../../webhook/audit/results.ts';
 import { scan } from '../../../webhook/audit/scan.ts';
+import { refusalOf } from '../../../webhook/cluster/access.ts';
 import { WebhookError } from '../../../webhook/error.ts';
 import { FACTS } from '../../engine/judge.ts';
 
@@ -18,11 +19,14 @@ interface Trouble {
   readonly judging?: WebhookError;
   readonly writing?: WebhookError;
   readonly result?: 'error';
+  /** The number of times that the API server is too busy for a write. */
+  readonly busy?: number;
 }
 
 /** Scans a cluster with one pod and one stale report. Returns the requests that change reports, and the results about the scan. */
-async function scanned({ discovery, judging, writing, result }: Trouble) {
+async function scanned({ discovery, judging, writing, result, busy = 0 }: Trouble) {
   const changes: string[] = [];
+  let waits = 0;
   let status: readonly string[] = [];
   const drafts = [
     draftOf('shop', 'countersign-pods', [
@@ -48,6 +52,7 @@ async function scanned({ discovery, judging, writing, result }: Trouble) {
             (one) => `${textAt(one, 'result')}: ${textAt(one, 'message')}`,
           );
         else if (method === 'POST' && writing) throw writing;
+        else if (method === 'POST' && waits < busy) throw refusalOf(path, 429, Buffer.alloc(0));
         else if (method !== undefined) changes.push(method);
         return {
           status: 200,
@@ -61,6 +66,7 @@ async function scanned({ discovery, judging, writing, result }: Trouble) {
     without: [],
     lease: POD,
     now: () => FACTS.time,
+    wait: async () => void waits++,
   });
   return { changes, status };
 }
@@ -69,6 +75,7 @@ const refused = (message: string): WebhookError => new WebhookError('CLUSTER_REF
 
 describe('a scan', () => {
   it.each<[string, Trouble, readonly string[], string]>([
+    ['of a busy API server', { busy: 10 }, ['POST', 'DELETE'], 'pass: objects judged: 1'],
     ['without trouble', {}, ['POST', 'DELETE'], 'pass: objects judged: 1'],
     [
       'without discovery',
