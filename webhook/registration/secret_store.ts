@@ -56,7 +56,7 @@ export function authoritiesIn({ member }: SecretContent, title: string): Authori
       throw damaged(title, name, expected);
     }
   };
-  const ca = (name: string) => parsed(name, caOf, 'a P-256 key and its CA certificate, in PEM');
+  const ca = (name: string) => parsed(name, caOf, 'the key and certificate of a CA that Countersign made');
   const current = ca(CA_FILES.current);
   const previous = parsed(
     CA_FILES.previous,
@@ -66,10 +66,11 @@ export function authoritiesIn({ member }: SecretContent, title: string): Authori
   return current === undefined ? undefined : { current, next: ca(CA_FILES.next), previous };
 }
 
+/** Certificates are issued with the common name of the CA alone, so an API server would refuse those of a foreign CA. */
 function caOf(pem: string): Authorities['current'] {
   const ca = identityOf(pem);
-  if (ca.certificate.ca && ca.key.asymmetricKeyDetails?.namedCurve === 'prime256v1') return ca;
-  throw new Error('this certificate cannot issue server certificates');
+  if (ca.certificate.ca && /^countersign CA [\w -]+$/.test(nameOf(ca))) return ca;
+  throw new Error('this CA was made by another program');
 }
 
 function storedIn(content: SecretContent, authorities: Authorities, replica: string): StoredAuthorities {
