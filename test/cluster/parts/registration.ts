@@ -5,7 +5,7 @@ import { must } from '../api.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { PartSetting } from '../part.ts';
 import { startBalancer } from '../registration/balancer.ts';
-import { OVERLAP_SECONDS, rotations, slowReplica, wrongOrder } from '../registration/rotation.ts';
+import { lateBundle, OVERLAP_SECONDS, rotations, slowReplica, wrongOrder } from '../registration/rotation.ts';
 import {
   changeClusterAndPolicies,
   disagreement,
@@ -42,6 +42,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   balancer.use(ports);
   await firstRules(scene, flags);
   await changeClusterAndPolicies(scene);
+  await lateBundle(scene, balancer);
   await rotations(scene, balancer, replicas);
   await lateChanges(scene);
   await statusUpdates(scene, balancer, ports);

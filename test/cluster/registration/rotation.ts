@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Certificates and CAs change while the API server makes a new connection for each request.
 import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
-import type { Access } from '../api.ts';
+import { type Access, call, elements, field, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import type { Balancer } from './balancer.ts';
 import {
   annotate,
+  CONFIGURATION,
   isDenied,
   type Replica,
   type Scene,
@@ -112,6 +114,34 @@ export async function rotations(
   );
 }
 
+/** The bundle usually follows within milliseconds, which can hide a wrong order. Here it cannot follow at all for a while. */
+export async function lateBundle({ admin, account, tally }: Scene, balancer: Balancer): Promise<void> {
+  const path = '/apis/rbac.authorization.k8s.io/v1/clusterroles/countersign';
+  const [own, ...others] = elements(await must(admin, 'GET', path), 'rules');
+  const allow = (verbs: unknown): Promise<unknown> =>
+    must(admin, 'PATCH', path, { rules: [{ ...Object(own), verbs }, ...others] });
+  await tally.check(
+    'no replica switches while the new CA cannot be written to the configuration',
+    async () => {
+      const [old = ''] = await trustedCas(admin);
+      // The webhook judges the role, so it changes while the load is not cutting connections.
+      await allow(['get', 'list', 'watch']);
+      await until(
+        'the server may not write',
+        async () => (await call(account, 'PATCH', `${CONFIGURATION}?dryRun=All`, {})).status === 403,
+      );
+      const load = await withoutFailure(admin, balancer, async () => {
+        await annotate(admin, 'renew-ca', 'now');
+        await until('the Secret has a new CA', async () => (await secretMember(admin, 'ca.crt')) !== old);
+        await sleep(2 * OVERLAP_SECONDS * 1000);
+      });
+      await allow(field(own, 'verbs'));
+      await until('the old CA has left the bundle', async () => !(await trustedCas(admin)).includes(old));
+      return load;
+    },
+  );
+}
+
 /** The counter-example: the load notices a certificate whose CA has not reached the bundle first. */
 export async function wrongOrder(
   scene: Scene,
@@ -151,11 +181,7 @@ export async function slowReplica(
             () => true,
           ),
         );
-        const switchedMs = performance.now();
-        await until(
-          'two overlaps have passed',
-          () => performance.now() - switchedMs > 2 * OVERLAP_SECONDS * 1000,
-        );
+        await sleep(2 * OVERLAP_SECONDS * 1000);
         expectSame(
           'the previous CA',
           [(await trustedCas(admin))[0], await secretMember(admin, 'ca.previous.crt')],
