@@ -4,12 +4,12 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '../../engine/context/project.ts';
 import { type Decision, EngineError } from '../../engine/index.ts';
+import { unknownKindWarnings } from '../../engine/policy/inventory.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { whyOf } from '../../project/cause.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
-
 import { type CheckSettings, judgeFor, titlesOf } from '../check/judge.ts';
 import { record } from '../check/record.ts';
 import { jsonText } from '../escape/json.ts';
@@ -19,7 +19,7 @@ import { FAIL_ON_FLAG, failOnOf } from '../flags/fail_on.ts';
 import { explained, LAYOUT_FLAGS, layoutOf } from '../flags/layout.ts';
 import { environmentOf } from '../flags/project.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
-import type { Io } from '../io.ts';
+import { hostOf, type Io } from '../io.ts';
 import { writeReports } from '../output/report.ts';
 import { type Running, runningIn } from './running.ts';
 
@@ -146,6 +146,8 @@ async function judge(
   const { args, key, installation, found, failOn } = setting;
   const running = { sources, warnings: [], unstable: [] };
   const { judgement, prepared } = await judgeFor(environment, { ...setting, running, inventory }, io);
+  const policies = inventory === undefined ? [] : prepared.rules.policies;
+  for (const warning of policies.flatMap(({ parts }) => unknownKindWarnings(parts))) hostOf(io).warn(warning);
   if (key !== undefined) {
     const place = (await import('../ledger/place.ts')).ledgerPlace(args, found);
     const file = join(folderOf(args), `${name}.json`);

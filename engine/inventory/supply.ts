@@ -3,7 +3,7 @@
 import { decide } from '../decide/decision.ts';
 import type { Finding } from '../decide/finding.ts';
 import { EngineError } from '../error.ts';
-import { type InventoryRead, inventoryReadOf } from '../policy/inventory.ts';
+import { type InventoryRead, inventoryReadOf, unlistedKind } from '../policy/inventory.ts';
 import type { Policy } from '../policy/policy.ts';
 import { objectOf } from '../record/set.ts';
 import type { Change, Judgement } from '../review/change.ts';
@@ -90,9 +90,7 @@ function supply(
       'there is none',
       'list its kinds under "inventory" in the Project; serve also requires --in-cluster or --kubeconfig',
     );
-  const unlisted = kinds.find(
-    (kind) => !inventory.kinds.some((one) => one === kind || one.split('/').at(-1) === kind),
-  );
+  const unlisted = unlistedKind(kinds, inventory.kinds);
   if (unlisted !== undefined)
     return unusable(
       `it does not contain the kind ${unlisted}`,

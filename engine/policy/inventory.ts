@@ -7,6 +7,8 @@ import { type DataRead, segmentsOf } from './reads/index.ts';
 export interface InventoryRead {
   /** The kinds that its references name. A kind in a variable is not among them. */
   readonly kinds: readonly string[];
+  /** Whether it may read further kinds. */
+  readonly hasUnknownKinds: boolean;
   /** False for a module that another tool compiled. Only the words in its bytes suggest that it reads the inventory. */
   readonly isCertain: boolean;
   /** Whether the data of the policy has an inventory of its own. */
@@ -21,9 +23,29 @@ export function inventoryReadOf(parts: PolicyParts): InventoryRead | undefined {
   const isInData = Object.hasOwn(parts.facts.data, 'inventory');
   if (parts.kind === 'module') {
     const bytes = Buffer.from(parts.file.bytes);
-    return bytes.includes('\0inventory\0') ? { kinds: [], isCertain: false, isInData } : undefined;
+    return bytes.includes('\0inventory\0')
+      ? { kinds: [], hasUnknownKinds: true, isCertain: false, isInData }
+      : undefined;
   }
   const reads = (parts.compiled.reads ?? []).filter(isInventoryRead);
   if (reads.length === 0) return undefined;
-  return { kinds: [...new Set(reads.flatMap(({ kinds = [] }) => kinds))], isCertain: true, isInData };
+  const kinds = [...new Set(reads.flatMap((read) => read.kinds?.named ?? []))];
+  return {
+    kinds,
+    hasUnknownKinds: reads.some((read) => read.kinds?.isComplete !== true),
+    isCertain: true,
+    isInData,
+  };
 }
+
+/** The first kind that a policy reads and an inventory lacks. @param listed the kinds of the inventory, such as `v1/Service` */
+export const unlistedKind = (read: readonly string[], listed: readonly string[]): string | undefined =>
+  read.find((kind) => !listed.some((one) => one === kind || one.split('/').at(-1) === kind));
+
+/** The warning for a policy whose kinds cannot be compared with those of the inventory. Empty for any other policy. */
+export const unknownKindWarnings = (parts: PolicyParts): readonly string[] =>
+  inventoryReadOf(parts)?.hasUnknownKinds === true
+    ? [
+        `policy ${JSON.stringify(parts.facts.name)} reads kinds from data.inventory that its text does not name: check that inventory.kinds has them, because others look empty`,
+      ]
+    : [];

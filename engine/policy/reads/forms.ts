@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the input of rules outside `countersign.rules`. The members that a rule reads show which program it was
 // written for.
+
 import { EngineError } from '../../error.ts';
 import type { RegoSource } from '../../toolchain/rego.ts';
 import { type DataPath, packageOf } from '../bundle/roots.ts';
 import { type Entry, isNative, type Style } from '../rule.ts';
 import type { FormMember } from './arguments.ts';
+import type { InventoryKinds } from './inventory.ts';
 import { segmentsOf } from './references.ts';
 
 /** The member of `input` that identifies each form, and the other members that the form has. */
@@ -20,8 +22,8 @@ export interface InputRead {
   readonly base: readonly string[];
   /** The member that a function or `object.get` reads from the whole input. */
   readonly ofWhole?: FormMember | undefined;
-  /** The kinds that references to `data.inventory` name. */
-  readonly inventoryKinds?: readonly string[];
+  /** The kinds that are read from `data.inventory`. */
+  readonly inventoryKinds?: InventoryKinds | undefined;
 }
 
 /**

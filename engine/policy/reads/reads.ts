@@ -6,7 +6,8 @@ import { reference } from '../entrypoint.ts';
 import { type Entry, isNative } from '../rule.ts';
 import { inputReadsIn, memberOfDoubt, memberOfWhole, textOfRules } from './arguments.ts';
 import { haveOneStyle, type InputRead, mayHaveForms, withStyles } from './forms.ts';
-import { inventoryKindsIn, mentionedIn, segmentsOf } from './references.ts';
+import { type InventoryKinds, inventoryKindsIn } from './inventory.ts';
+import { mentionedIn, segmentsOf } from './references.ts';
 
 /**
  * A document that rules read and no rule defines, such as `data.a.b`, with the first place that mentions it. It can
@@ -17,8 +18,8 @@ export interface DataRead {
   readonly file: string;
   /** Absent for a compiled module. */
   readonly line?: number;
-  /** For `data.inventory`: the kinds that references to it name, as `v1/Service`, or as `Service` if the version is a variable. */
-  readonly kinds?: readonly string[];
+  /** For `data.inventory`: the kinds that rules read from it. */
+  readonly kinds?: InventoryKinds;
 }
 
 /** Entries with their styles, and the data that they read. */
@@ -48,7 +49,9 @@ export async function readingsOf(
     .filter((base) => base.startsWith('data') && !base.startsWith('data.countersign.'))
     .map((base) => placed(base, own))
     .map((read) =>
-      segmentsOf(read.reference)[0] === 'inventory' ? { ...read, kinds: all.inventoryKinds ?? [] } : read,
+      segmentsOf(read.reference)[0] === 'inventory' && all.inventoryKinds
+        ? { ...read, kinds: all.inventoryKinds }
+        : read,
     );
   if (!hasForms) return { entries, reads };
   const known = new Map<string, InputRead>();
@@ -93,7 +96,11 @@ async function readBy(
     const ofWhole = memberOfWhole(text);
     // OPA leaves out `input.review.object` where the same rule reads the whole input too, as `object.get(input, …)` does.
     const isHidden = ofWhole === undefined && base.includes('input');
-    const inventoryKinds = inventoryKindsIn(text);
+    const imports = sources.flatMap(
+      (source) => source.text.match(/^\s*import\s+data\.inventory\b.*/gm) ?? [],
+    );
+    const readsInventory = base.some((one) => one.startsWith('data') && segmentsOf(one)[0] === 'inventory');
+    const inventoryKinds = readsInventory ? inventoryKindsIn([...imports, text].join('\n')) : undefined;
     return {
       base: isHidden ? [...new Set([...base, ...inputReadsIn(text)])] : base,
       ofWhole,

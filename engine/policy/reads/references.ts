@@ -27,21 +27,6 @@ export function topKeysOf(sources: readonly RegoSource[]): (key: string) => bool
   return (key) => readsAll || keys.has(key);
 }
 
-/** One step of a reference. A constant step is captured, and a step with a variable may contain one more pair of brackets. */
-const STEP = String.raw`(?:\.(\w+)|\["([^"\n]+)"\]|\[(?:[^[\]\n]|\[[^\]\n]*\])*\])`;
-const INVENTORY = new RegExp(
-  String.raw`"(?:[^"\\\n]|\\.)*"|#.*|(?<![\w.])(?:data\.)?inventory\.(?:cluster|namespace${STEP})${STEP}${STEP}`,
-  'g',
-);
-
-/** Returns the kinds that a text names in references to the inventory, each after its `apiVersion` if that is constant too. */
-export const inventoryKindsIn = (text: string): readonly string[] =>
-  [...text.matchAll(INVENTORY)].flatMap(([, , , version, quotedVersion, name, quotedName]) => {
-    const [apiVersion, kind] = [version ?? quotedVersion, name ?? quotedName];
-    if (kind === undefined) return [];
-    return [apiVersion === undefined ? kind : `${apiVersion}/${kind}`];
-  });
-
 /** Returns the packages of sources as paths below `data`. */
 export const packagesOf = (sources: readonly RegoSource[]): readonly DataPath[] =>
   sources.map(({ text }) => packageOf(text)).filter((path) => path !== undefined);

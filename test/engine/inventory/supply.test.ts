@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type InventoryState, inventoryKey, openFeed, STATE_KEY } from '../../../engine/inventory/index.ts';
 import { type CompiledPolicy, compilePolicy, loadPolicy, type Policy } from '../../../engine/policy/index.ts';
-import { inventoryKindsIn } from '../../../engine/policy/reads/references.ts';
+import { inventoryKindsIn } from '../../../engine/policy/reads/inventory.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
 import { statementFor } from '../../../engine/review/conclude.ts';
 import {
@@ -157,16 +157,33 @@ describe('other policies', () => {
   });
 });
 
-describe('the kinds that a rule names', () => {
+describe('the kinds that a rule reads', () => {
   it.each([
-    ['data.inventory.namespace[ns]["apps/v1"].Deployment[name]', ['apps/v1/Deployment']],
-    ['data.inventory.namespace[input.a["b"]][version]["Ingress"][_]', ['Ingress']],
-    ['inventory.cluster.v1.Namespace', ['v1/Namespace']],
-    ['data.inventory.cluster["v1"][kind][name]', []],
-    ['data.inventory.namespace.shop.v1', []],
-    ['input.inventory.cluster.v1.Node # data.inventory.cluster.v1.Node', []],
-    ['msg := "data.inventory.cluster.v1.Node"', []],
-  ])('in %s are %j', (text, kinds) => {
-    expect(inventoryKindsIn(text)).toEqual(kinds);
+    ['data.inventory.namespace[ns]["apps/v1"].Deployment[name]', 'apps/v1/Deployment'],
+    ['data.inventory.namespace[input.a["b"]][version]["Ingress"][_]', 'Ingress'],
+    ['data.inventory["namespace"][_]["v1"]["Service"]', 'v1/Service'],
+    ['import data.inventory\ninventory.cluster.v1.Namespace', 'v1/Namespace'],
+    ['import data.inventory as inv\nx := inv.namespace[_].v1.Service[_]\nx.metadata', 'v1/Service'],
+    ['count(object.get(data.inventory, ["namespace", "shop", "v1", "Service"], {}))', 'v1/Service'],
+    ['object.get(object.get(data.inventory.cluster, "v1", {}), "Node", {})', 'v1/Node'],
+    ['ns := data.inventory.namespace[_]; ns["v1"].Service[_]', 'v1/Service'],
+    ['some name, ns in data.inventory.namespace\nsome s in ns.v1.Service', 'v1/Service'],
+    [
+      'data.inventory.cluster.v1.Node # data.inventory.cluster.v1.Pod\nmsg := "data.inventory.cluster.v1.Pod"',
+      'v1/Node',
+    ],
+  ])('in %s are only %s', (text, kind) => {
+    expect(inventoryKindsIn(text)).toEqual({ named: [kind], isComplete: true });
+  });
+
+  it.each([
+    'data.inventory.cluster["v1"][kind][name]',
+    'data.inventory[scope].v1.Node',
+    'services_of(data.inventory.namespace.shop)',
+    'ns := data.inventory.namespace[_]\nservices_of(ns)',
+    'a := data.inventory\na := a',
+    '',
+  ])('are unknown in %j', (text) => {
+    expect(inventoryKindsIn(text)).toEqual({ named: [], isComplete: false });
   });
 });
