@@ -53,6 +53,11 @@ export async function oneReplica(scene: Scene): Promise<void> {
     return undefined;
   });
   const release = { title: 'Helm 3', helm, namespace: NAMESPACE, kubelet };
+  await tally.check('an upgrade that would leave the ledger behind on its volume is refused', async () => {
+    const moving = helm('upgrade', CHART, '--reuse-values', '--set', 'postgres.url=postgres://db.example/a');
+    expectParts('failure', await moving.catch(String), ['an upgrade cannot add or remove postgres.url']);
+    return undefined;
+  });
   await upgrade(scene, release);
   await uninstall(scene, release);
   await firstInstall(scene, release);

@@ -17,7 +17,7 @@
 {{- fail (printf "project must be the text of a countersign.yaml (%s): use --set-file project=countersign.yaml" ($project.Error | default "it lacks kind: Project")) }}
 {{- end }}
 {{- if and .Values.project .Values.parameters }}
-{{- fail "parameters has no effect with a Project: move the parameters to the packs of the Project" }}
+{{- fail "parameters has no effect with a Project: move them to the packs of the Project, and add --set parameters=null" }}
 {{- end }}
 {{- if hasKey $files "countersign.yaml" }}
 {{- fail "files must not contain countersign.yaml: set the value project instead" }}
@@ -63,6 +63,14 @@
 
 {{- if and (gt (int .Values.replicas) 1) (not .Values.postgres.url) }}
 {{- fail "more than one replica requires a ledger in PostgreSQL: set postgres.url, or set replicas to 1" }}
+{{- end }}
+{{- /* `lookup` finds objects only if Helm itself talks to the cluster. */}}
+{{- if lookup "v1" "Namespace" "" "kube-system" }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Values.name }}
+{{- if ne (eq .spec.podManagementPolicy "Parallel") (not (empty $.Values.postgres.url)) }}
+{{- fail "an upgrade cannot add or remove postgres.url, because records do not move between a volume and PostgreSQL: uninstall, back up and delete the volumes, and install again" }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- if and $ledger.url (not .Values.postgres.url) }}
 {{- fail "postgres.url is missing, and the Project has ledger.url: set postgres.url to the same database" }}

@@ -8,7 +8,7 @@ metadata:
     {{- include "countersign.selector" . | nindent 4 }}
 data:
   parameters.yaml: |
-    {{- toYaml .Values.parameters | nindent 4 }}
+    {{- .Values.parameters | default dict | toYaml | nindent 4 }}
 {{- end }}
 {{- if or .Values.project .Values.files }}
 ---
