@@ -66,7 +66,7 @@ export async function oneReplica(scene: Scene): Promise<void> {
 
 async function firstInstall({ admin, tally }: Scene, { helm, kubelet }: Release): Promise<void> {
   await tally.check('with the default values, the chart allows a privileged pod with a warning', async () => {
-    await helm('install', CHART, '--set', 'image.repository=registry.example/countersign,image.tag=1');
+    await helm('install', CHART, '--set', 'image.repository=registry.example/countersign,image.tag=0.1.0');
     await rolledOut(admin, NAMESPACE, 1);
     await kubelet.start(0);
     return until('the webhook warns', async () => {
