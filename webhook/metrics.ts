@@ -167,7 +167,7 @@ function openSizes(registers: Registry[], growth: () => Growth | undefined): voi
       collect() {
         const measured = growth();
         const value = measured === undefined ? undefined : of(measured);
-        if (value === undefined) this.remove();
+        if (value === undefined || Number.isNaN(value)) this.remove();
         else this.set(value);
       },
     });

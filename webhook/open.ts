@@ -108,15 +108,15 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     newId: () => uuidv7(now()),
   });
   const stops = [keepFresh(policies.refreshRoots, system), keepReading(policies.reread, log)];
+  audit?.start();
+  const isReady = (): boolean => warming.isWarm() && isOpen() && recording.trouble().length === 0;
+  const stopRegistration = registration.start({ useCertificate: server.useCertificate, isReady, gauges });
   closing.unshift(async () => {
     for (const stop of stops) stop();
     warming.stop();
-    await server.stop();
+    // All at once, so that a silent API server cannot delay the draining.
+    await Promise.all([stopRegistration(), audit?.stop(), server.stop()]);
   });
-  audit?.start();
-  closing.unshift(async () => audit?.stop());
-  const isReady = (): boolean => warming.isWarm() && isOpen() && recording.trouble().length === 0;
-  closing.unshift(registration.start({ useCertificate: server.useCertificate, isReady, gauges }));
   if (settings.publishing !== undefined) {
     const published = startPublishing(ledger, settings.publishing, log);
     publishLags(gauges, () => ({ publishing: published.lag() }));

@@ -13,6 +13,8 @@ export interface Health {
   readonly troubles: ReadonlyMap<Part, string>;
   /** True despite a trouble if the ledger stands in for the spool, or the spool for the ledger. */
   readonly canRecord: boolean;
+  /** Set if a failure has only expired, and no record has been stored since. No other replica may rely on this one. */
+  readonly isUnproved?: true;
 }
 
 export interface HealthCheck {
@@ -40,6 +42,7 @@ export function openHealthCheck(
   const { spool } = storage;
   const failures = new Map<Part, { readonly reason: string; readonly atMs: number }>();
   const probedBad = new Set<Part>();
+  let isUnproved = false;
   const probes: Readonly<Record<Part, Probe>> = {
     ledger: inTime(async (isSuspect) => (await storage.ledger(isSuspect)) ?? spool?.cause(), 'the ledger'),
     inputs: inTime(
@@ -58,25 +61,30 @@ export function openHealthCheck(
       return [[part, found]];
     }
     // If the probe showed the trouble, it also shows its end.
-    const isOver = probedBad.delete(part) || clockMs() - (failures.get(part)?.atMs ?? 0) > REMEMBER_MS;
-    if (isOver) failures.delete(part);
+    if (probedBad.delete(part)) failures.delete(part);
     const failure = failures.get(part);
-    return failure === undefined ? [] : [[part, failure.reason]];
+    if (failure === undefined) return [];
+    if (clockMs() - failure.atMs <= REMEMBER_MS) return [[part, failure.reason]];
+    failures.delete(part);
+    isUnproved = true;
+    return [];
   }
 
   return {
     failed(error) {
       const { code, message } = failureOf(error);
-      const part = partOf(code, spool !== undefined);
-      if (part !== undefined) failures.set(part, { reason: message, atMs: clockMs() });
+      for (const part of partsOf(code, spool !== undefined))
+        failures.set(part, { reason: message, atMs: clockMs() });
     },
     succeeded() {
+      isUnproved = false;
       if (failures.size > 0) failures.clear();
     },
     async check() {
       const troubles = new Map((await Promise.all(PARTS.map(troubleOf))).flat());
       const hasPlace = !troubles.has('ledger') || (spool !== undefined && !troubles.has('spool'));
-      return { troubles, canRecord: hasPlace && !troubles.has('inputs') && !troubles.has('key') };
+      const canRecord = hasPlace && !troubles.has('inputs') && !troubles.has('key');
+      return { troubles, canRecord, ...(isUnproved ? { isUnproved } : {}) };
     },
   };
 }
@@ -94,9 +102,11 @@ export function inTime(probe: Probe, what: string, withinMs = PROBE_MS): Probe {
   };
 }
 
-/** The part that an error code blames. With a spool, a record is refused only after the spool has failed too. */
-function partOf(code: string, hasSpool: boolean): Part | undefined {
-  if (code.startsWith('LEDGER_')) return hasSpool ? 'spool' : 'ledger';
-  if (code.startsWith('INPUTS_')) return 'inputs';
-  return /^(?:KEY|KMS)_/.test(code) ? 'key' : undefined;
+/** The parts that an error code blames. With a spool, a refused record means that neither the ledger nor the spool took it. */
+function partsOf(code: string, hasSpool: boolean): readonly Part[] {
+  // The probe of the ledger shows these two troubles by itself, and also their end.
+  if (hasSpool && (code === 'LEDGER_UNAVAILABLE' || code === 'LEDGER_FULL')) return ['spool'];
+  if (code.startsWith('LEDGER_')) return hasSpool ? ['ledger', 'spool'] : ['ledger'];
+  if (code.startsWith('INPUTS_')) return ['inputs'];
+  return /^(?:KEY|KMS)_/.test(code) ? ['key'] : [];
 }

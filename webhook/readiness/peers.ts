@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a replica knows about the others. It compares no clocks of different machines: a report is fresh if it was seen to change.
 
-/** What a replica says about itself. `starting` also covers a replica that is unready for any reason besides its storage. */
+/** What a replica says about itself. `starting` also covers a replica that is unready for another reason, or has not stored a record since a failure. */
 export type ReplicaState = 'serving' | 'failing' | 'starting';
 
 /** One report of a replica. `beat` changes with each report. */

@@ -50,7 +50,11 @@ export function startReadiness(options: ReadinessOptions): Readiness {
   const { signal } = stopping;
   let health: Health = { troubles: new Map(), canRecord: true };
   const own = (): ReplicaState =>
-    !health.canRecord ? 'failing' : options.isStarted() ? 'serving' : 'starting';
+    !health.canRecord
+      ? 'failing'
+      : options.isStarted() && health.isUnproved !== true
+        ? 'serving'
+        : 'starting';
   const reasons = (): readonly string[] => [...new Set(health.troubles.values())];
 
   function standing(): Standing {

@@ -42,7 +42,7 @@ export function openProbes({ state, url }: LedgerPlace, recorder: Pick<GuardedRe
   async function ledger(isSuspect: boolean): Promise<string | undefined> {
     if (database === undefined) return diskTrouble(state, 'the ledger', isSuspect);
     try {
-      growth = { ...(await database.measure()), freeBytes: await freeBytes(state).catch(() => 0) };
+      growth = { ...(await database.measure()), freeBytes: await freeBytes(state).catch(() => Number.NaN) };
       return undefined;
     } catch (error) {
       return failureOf(error).message;

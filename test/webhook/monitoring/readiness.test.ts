@@ -54,7 +54,15 @@ describe('the health of a replica', () => {
     expect(await canRecord()).toBe(true);
     health.failed(failure);
     clock.ms = 10_001;
-    expect(await canRecord()).toBe(true);
+    expect(await health.check()).toEqual({ troubles: new Map(), canRecord: true, isUnproved: true });
+    health.succeeded();
+    expect(await health.check()).toEqual({ troubles: new Map(), canRecord: true });
+  });
+
+  it('cannot record with a damaged ledger, whose records no spool takes', async () => {
+    const { health, canRecord } = checked({}, { hasSpool: true });
+    health.failed(new AttestError('LEDGER_CORRUPT', 'the ledger is damaged'));
+    expect(await canRecord()).toBe(false);
   });
 
   it('ends a trouble as soon as the probe that showed it succeeds', async () => {
