@@ -22,7 +22,7 @@ export const GAUGES = {
   audit_duration_seconds: ['How long the last complete audit took.'],
   audit_objects: ['Objects that the last complete audit judged.'],
   audit_findings: ['Findings of the last complete audit, by result.', 'result'],
-  audit_complete: ['1 if the last audit read all objects and wrote all reports.'],
+  audit_complete: ['1 if the last audit judged all objects and wrote all reports.'],
   audit_report_apis: ['Report APIs (OpenReports, PolicyReport) that the last audit found in the cluster.'],
   inventory_usable: ['1 while the inventory is complete and younger than its maxAge.'],
   inventory_age_seconds: ['Time since the API server last confirmed the objects of a kind.', 'kind'],

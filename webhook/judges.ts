@@ -46,7 +46,16 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }:
   const audit =
     settings.audit &&
     connection &&
-    openAudit(settings.audit, { connection, toolchain, prepared, placing, gauges, log, now });
+    openAudit(settings.audit, {
+      connection,
+      toolchain,
+      prepared,
+      placing,
+      gauges,
+      log,
+      now,
+      memory: settings.memory ?? 0,
+    });
   gauges.publish('watch_age_seconds', () =>
     [...placing.ages(), ...(lineages?.ages() ?? [])].map(([name, ms]) => [name, ms / 1000]),
   );

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the objects that an audit judges from the cluster, one namespace after the other.
-import { asksCluster, environmentOfNamespace, exactNamespaces } from '../../engine/context/namespaces.ts';
-import type { Environment, Project } from '../../engine/context/project.ts';
 import type { Source } from '../../engine/index.ts';
 import type { Inventory } from '../../engine/inventory/index.ts';
-import type { Cluster, Listed, Listing } from '../../webhook/index.ts';
+import type { Listed } from '../../webhook/index.ts';
 import type { Args } from '../args.ts';
 import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
+import { type Audited, namespacesOf } from './namespaces.ts';
 
 /** The objects of one decision. They are all in the same namespace, or all without one. */
 export interface Running {
@@ -18,12 +17,6 @@ export interface Running {
   readonly sources: readonly Source[];
   /** The objects that rules see as `data.inventory`, if the Project lists any. */
   readonly inventory: Inventory | undefined;
-}
-
-/** The Project of an audit, and the environment that was chosen. */
-export interface Audited {
-  readonly project: Project | undefined;
-  readonly environment: Environment | undefined;
 }
 
 /** One record can hold this many objects together with their images. */
@@ -60,33 +53,6 @@ export async function* runningIn(args: Args, io: Io, audited: Audited): AsyncGen
       yield { ...namesOf(namespace, at + 1, parts.length), sources, inventory: await inventory?.() };
     if (parts.length === 0) io.err(`note: nothing to judge in ${place}\n`);
   }
-}
-
-/** The namespaces of the environment, found as the webhook finds them. An environment that states no namespaces has all of them. */
-async function namespacesOf(
-  { project, environment }: Audited,
-  cluster: Cluster,
-  listing: Listing,
-): Promise<readonly string[]> {
-  const exact = environment && exactNamespaces(environment);
-  if (exact !== undefined) return exact;
-  const all = await listing.namespaces();
-  if (project === undefined || environment === undefined) return all;
-  if (environment.namespaces === undefined && !asksCluster(environment)) return all;
-  const { namespacesIn, placementOf } = await import('../../webhook/index.ts');
-  const here = {
-    environments: project.environments.filter(
-      (one) => one.cluster === undefined || one.cluster === environment.cluster,
-    ),
-  };
-  const own: string[] = [];
-  for (const namespace of all) {
-    const placement = await placementOf(namespace, here, namespacesIn(cluster));
-    const name =
-      placement === undefined ? environmentOfNamespace(here, namespace)?.name : placement.environment;
-    if (name === environment.name) own.push(namespace);
-  }
-  return own;
 }
 
 function namesOf(

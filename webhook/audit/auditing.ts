@@ -19,17 +19,25 @@ export interface Auditing {
   end(): Promise<void>;
 }
 
-const HEAP_MIB = 1024;
+const HEAP_MIB = { least: 128, most: 1024 } as const;
+
+/** A quarter of the memory limit. If a scan needs more, its thread ends, and not the process that answers admissions. */
+const heapMibOf = (memory: number): number =>
+  Math.min(Math.max(Math.floor((memory || Infinity) / 4 / 1024 / 1024), HEAP_MIB.least), HEAP_MIB.most);
+
 /** The worker is beside this file: `.ts` in the source tree, `.js` in the build. */
 const FILE = `./auditing_worker${extname(import.meta.url).replace('cjs', 'js')}`;
 
-/** Each scan has a new thread, so that a server holds no memory for audits between them. */
-export function openAuditing(data: AuditingData): Auditing {
+/**
+ * Each scan has a new thread, so that a server holds no memory for audits between them.
+ * @param memory the memory limit of the process in bytes; 0 if there is none
+ */
+export function openAuditing(data: AuditingData, memory: number): Auditing {
   let end: WebhookError | undefined;
   const thread = openThread<AuditQuestion, AuditAnswer, PackedError>({
     file: new URL(FILE, import.meta.url),
     data,
-    heapMib: HEAP_MIB,
+    heapMib: heapMibOf(memory),
     errors: ALL_ERRORS,
     ended: (cause) => {
       end ??= ended(cause);

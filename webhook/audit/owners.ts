@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { at, listAt, textAt } from '../../attest/members.ts';
 import type { Finding } from '../../engine/decide/finding.ts';
-import type { Document } from '../../engine/manifest/index.ts';
+import { type Document, imagesOf } from '../../engine/manifest/index.ts';
 
 /** The resources whose objects own others. An owner comes before the resources that it owns, and an audit lists them in this order. */
 export const OWNER_RESOURCES: readonly string[] = [
@@ -31,32 +31,58 @@ export interface Owners {
   ): readonly Finding[] | undefined;
 }
 
+/** What an audit remembers of an owner. Findings are held by their keys. */
+interface Owner {
+  /** The findings that were reported for the workload. A Deployment and its ReplicaSets share one set. */
+  readonly reported: Set<string>;
+  /** The findings that an exemption or a waiver covers for this owner. */
+  readonly excused: readonly string[];
+  /** The images of the owner, if it has such findings. */
+  readonly images: readonly string[];
+}
+
 export function openOwners(): Owners {
-  /** By `namespace/uid`. A Deployment and its ReplicaSets share one set. */
-  const workloads = new Map<string, Set<string>>();
-  const reportedFor = ({ id, value }: Document): Set<string> | undefined => {
+  /** By `namespace/uid`. */
+  const owners = new Map<string, Owner>();
+  const ownerOf = ({ id, value }: Document): Owner | undefined => {
     const owner = listAt(value, 'metadata', 'ownerReferences').find((one) => at(one, 'controller') === true);
-    return owner === undefined ? undefined : workloads.get(`${id?.namespace}/${textAt(owner, 'uid')}`);
+    return owner === undefined ? undefined : owners.get(`${id?.namespace}/${textAt(owner, 'uid')}`);
   };
   return {
-    isHistory: (document) => isRevision(document) && reportedFor(document) !== undefined,
+    isHistory: (document) => isRevision(document) && ownerOf(document) !== undefined,
     unreported(resource, document, findings) {
-      const ofOwner = reportedFor(document);
-      const reported = ofOwner ?? new Set<string>();
-      const added = findings.filter((one) => !keysOf(one, document).some((key) => reported.has(key)));
-      for (const one of added)
-        if (!isExcused(one)) for (const key of keysOf(one, document)) reported.add(key);
-      // An exemption or a waiver covers the objects that this one owns, but not the other objects of its owner.
-      const excused = added.filter(isExcused).flatMap((one) => keysOf(one, document));
-      if (OWNER_RESOURCES.includes(resource))
-        workloads.set(
-          `${document.id?.namespace}/${textAt(document.value, 'metadata', 'uid')}`,
-          excused.length === 0 ? reported : new Set([...reported, ...excused]),
-        );
-      return ofOwner !== undefined && added.length === 0 ? undefined : added;
+      const owner = ownerOf(document);
+      const reported = owner?.reported ?? new Set<string>();
+      const inherited = excusesFrom(owner, document);
+      // A reported skip stands only for other skips, so that it never hides a failure.
+      const marked = (one: Finding, key: string): string => (isExcused(one) ? `excused ${key}` : key);
+      const isKnown = (one: Finding): boolean =>
+        keysOf(one, document).some((key) => reported.has(marked(one, key)) || inherited.includes(key));
+      const added = findings.filter((one) => !isKnown(one));
+      for (const one of added) for (const key of keysOf(one, document)) reported.add(marked(one, key));
+      if (OWNER_RESOURCES.includes(resource)) {
+        const excused = [...inherited, ...findings.filter(isExcused).flatMap((one) => keysOf(one, document))];
+        const images = excused.length === 0 ? [] : referencesOf(document);
+        owners.set(`${document.id?.namespace}/${textAt(document.value, 'metadata', 'uid')}`, {
+          reported,
+          excused,
+          images,
+        });
+      }
+      return owner !== undefined && added.length === 0 ? undefined : added;
     },
   };
 }
+
+/** Anybody can name an exempt workload as the owner of a pod, so the excuses of an owner hold only for objects that run its images. */
+const excusesFrom = (owner: Owner | undefined, document: Document): readonly string[] =>
+  owner !== undefined &&
+  owner.excused.length > 0 &&
+  referencesOf(document).every((one) => owner.images.includes(one))
+    ? owner.excused
+    : [];
+
+const referencesOf = (document: Document): readonly string[] => imagesOf(document).map(({ ref }) => ref);
 
 const isRevision = ({ id, value }: Document): boolean =>
   id?.kind === 'ControllerRevision' ||

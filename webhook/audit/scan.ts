@@ -26,7 +26,7 @@ export interface ScanParts {
   readonly wait: (ms: number) => Promise<void>;
 }
 
-/** The outcome of a scan. It is complete if it has no failures. */
+/** The outcome of a scan. It is complete if it has no failures, and no result is an error. */
 export interface Scanned {
   readonly objects: number;
   readonly summary: Summary;

@@ -28,6 +28,8 @@ export interface AuditParts extends FactSources {
   readonly connection: Connection;
   /** The folder of the built programs. */
   readonly toolchain: string;
+  /** The memory limit of the process in bytes; 0 if there is none. */
+  readonly memory: number;
   readonly gauges: Gauges;
   readonly log: Log;
 }
@@ -43,6 +45,8 @@ export interface AuditService {
 }
 
 const LEASE = 'countersign-audit';
+/** How often a scan is repeated at once after a listing has expired. A repeat is faster, because most reports are written. */
+const MOST_REPEATS = 2;
 
 /** A waiting scan does not keep a stopping server alive. */
 const wait = (ms: number): Promise<void> => sleep(ms, undefined, { ref: false });
@@ -70,18 +74,24 @@ export function openAudit({ everyMs, without }: AuditSettings, server: AuditPart
   let isStarted = false;
   let dueMs = 0;
   let term = 0;
+  let repeats = 0;
 
   async function scanWith(current: Policies): Promise<void> {
     const startedMs = performance.now();
     dueMs = startedMs + everyMs;
-    const auditing = openAuditing({ toolchain, parts: current.parts });
+    const auditing = openAuditing({ toolchain, parts: current.parts }, server.memory);
     running = auditing;
     // A scan ends for good when the Lease is lost or the server stops, even if this replica gets the Lease again.
     const isCurrent = (): boolean => running === auditing && candidate.isHeld();
     const factsOf = factsFor(current, auditing, server);
     const scanned = await scan({ api: fenced(api, isCurrent), auditing, factsOf, without, lease, now, wait });
     if (isCurrent()) status.scanned(scanned, performance.now() - startedMs);
-    if (running === auditing) endScan();
+    if (running !== auditing) return;
+    endScan();
+    // The whole scan is repeated, because its thread remembers the findings of the expired listing as reported.
+    const isExpired = scanned.failures.some(({ code }) => code === 'CLUSTER_EXPIRED');
+    repeats = isExpired && repeats < MOST_REPEATS ? repeats + 1 : 0;
+    if (repeats > 0) dueMs = 0;
   }
 
   function endScan(): void {

@@ -24,13 +24,14 @@ export function openAuditStatus({ gauges, log, now }: Told, isHeld: () => boolea
   let wasHeld = false;
   let isFailing = false;
   gauges.publish('audit_leader', () => Number(isHeld()));
-  gauges.publish('audit_complete', () => last && Number(last.failures.length === 0));
+  gauges.publish('audit_complete', () => last && Number(isComplete(last)));
   gauges.publish('audit_report_apis', () => last?.apis.length);
   gauges.publish('audit_last_success_timestamp_seconds', () => complete && complete.ended.getTime() / 1000);
   gauges.publish('audit_duration_seconds', () => complete && complete.durationMs / 1000);
   gauges.publish('audit_objects', () => complete?.objects);
   gauges.publish('audit_findings', () => {
-    const summary = complete?.summary;
+    // A scan whose only trouble is results that are errors counts here, so that the metric can show them.
+    const summary = (last?.failures.length === 0 ? last : complete)?.summary;
     return summary && OUTCOMES.map((outcome) => [outcome, summary[outcome]] as const);
   });
   return {
@@ -46,22 +47,24 @@ export function openAuditStatus({ gauges, log, now }: Told, isHeld: () => boolea
     },
     scanned(scanned, durationMs) {
       const { objects, summary, written, removed, apis, failures } = scanned;
-      const isComplete = failures.length === 0;
+      const isWhole = isComplete(scanned);
       last = scanned;
-      if (isComplete) complete = { ...scanned, durationMs, ended: now() };
+      if (isWhole) complete = { ...scanned, durationMs, ended: now() };
       for (const failure of failures)
         log({ level: 'error', event: 'audit', result: 'failed', ...forServe(failure) });
-      if (apis.length === 0 && isComplete)
+      if (apis.length === 0 && failures.length === 0)
         log({ level: 'warn', event: 'audit', result: 'no-reports', ...NO_CRDS });
       log({
-        level: isComplete ? 'info' : 'error',
+        level: isWhole ? 'info' : 'error',
         event: 'audit',
-        result: isComplete ? 'complete' : 'incomplete',
+        result: isWhole ? 'complete' : 'incomplete',
         ...{ objects, ...summary, written, removed, durationMs: Math.round(durationMs) },
       });
     },
   };
 }
+
+const isComplete = ({ failures, summary }: Scanned): boolean => failures.length === 0 && summary.error === 0;
 
 /** The hints of a listing name the flag of `countersign audit`. */
 const forServe = ({ hint, ...failure }: Failure): Failure =>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the objects that `countersign audit` judges.
-import { isRecord, textAt } from '../../attest/members.ts';
+import { at, isRecord, textAt } from '../../attest/members.ts';
+import type { Labels } from '../../engine/context/namespaces.ts';
 import type { Source } from '../../engine/index.ts';
 import type { Cluster } from './access.ts';
 import { isKubernetesRole } from './own_roles.ts';
@@ -15,8 +16,8 @@ export interface Listed {
 
 /** Lists the objects of a cluster that the webhook would judge. Each function rejects as `Cluster.get` does. */
 export interface Listing {
-  /** The names of all namespaces, sorted. */
-  namespaces(): Promise<readonly string[]>;
+  /** The labels of all namespaces, in the order of their names. */
+  namespaces(): Promise<ReadonlyMap<string, Labels>>;
   /** The objects of one namespace, or the cluster-scoped objects if undefined. `ownRoles` counts the roles that were left out. */
   list(
     namespace: string | undefined,
@@ -40,7 +41,10 @@ export async function openListing(
   return {
     namespaces: async () => {
       const pages = await pagesOf(cluster, '/api/v1/namespaces');
-      return pages.flatMap(({ items }) => items.map((item) => textAt(item, 'metadata', 'name') ?? '')).sort();
+      const all = pages
+        .flatMap(({ items }) => items)
+        .map((item) => [textAt(item, 'metadata', 'name') ?? '', labelsOf(item)] as const);
+      return new Map(all.sort(([a], [b]) => (a < b ? -1 : 1)));
     },
     list: async (namespace) => {
       const place = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
@@ -59,6 +63,11 @@ export async function openListing(
     },
   };
 }
+
+const labelsOf = (object: unknown): Labels =>
+  Object.fromEntries(
+    Object.entries(Object(at(object, 'metadata', 'labels'))).map(([key, value]) => [key, String(value)]),
+  );
 
 const objectsIn = (pages: readonly Page[]): number => pages.reduce((sum, { items }) => sum + items.length, 0);
 

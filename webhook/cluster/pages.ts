@@ -11,9 +11,12 @@ const LESS = 4;
 /** The number of attempts for a listing that expires on the API server before it is complete. */
 const ATTEMPTS = 3;
 
+/** Parsing a page takes several times its size in memory. */
+const PAGE_BYTES = 4 * 1024 * 1024;
+
 /**
  * Returns the function that fetches one page of a listing, without parsing it. It takes the token from the page before.
- * The function rejects as `Cluster.get` does, and asks for fewer objects if a page is too large.
+ * The function rejects as `Cluster.get` does. It asks for fewer objects while pages are too large, and for more when they are small again.
  */
 export function openPages(cluster: Cluster, path: string): (next: string | undefined) => Promise<Uint8Array> {
   let limit = PAGE;
@@ -22,12 +25,13 @@ export function openPages(cluster: Cluster, path: string): (next: string | undef
     try {
       const bytes = await cluster.get(`${path}?limit=${limit}${more}`);
       if (bytes === undefined) throw noAnswer(path);
-      return bytes;
+      if (bytes.length < PAGE_BYTES / LESS) limit = Math.min(2 * limit, PAGE);
+      if (bytes.length <= PAGE_BYTES || limit === 1) return bytes;
     } catch (error) {
       if (!(error instanceof WebhookError && error.code === 'CLUSTER_TOO_LARGE') || limit === 1) throw error;
-      limit = Math.floor(limit / LESS);
-      return pageAt(next);
     }
+    limit = Math.ceil(limit / LESS);
+    return pageAt(next);
   };
 }
 

@@ -74,6 +74,22 @@ describe('the findings of a workload', () => {
     expect(lines(scan('Job', jobs))).toEqual([`job-1 ${skip}`, 'job-2 fail: root']);
   });
 
+  it('are not exempt for a pod that names the exempt owner but runs another image', () => {
+    const scan = scanOf(
+      { change: {} },
+      { exemptions: [{ reason: 'agreed', until: '2999-01-01', names: ['agent'] }] },
+    );
+    const running = (image: string): object => ({ spec: { containers: [{ name: 'c', image }] } });
+    scan('ReplicationController', [
+      item('agent', ['root'], undefined, { spec: { template: running('agent:1') } }),
+    ]);
+    const pods = [
+      item('own', ['root'], 'agent', running('agent:1')),
+      item('forged', ['root'], 'agent', running('miner:1')),
+    ];
+    expect(lines(scan('Pod', pods))).toEqual(['forged fail: root']);
+  });
+
   it('are not hidden by a reference to an owner that is unknown, clean or in another namespace', () => {
     const scan = scanOf();
     const elsewhere = { metadata: { name: 'far', namespace: 'other', uid: 'far' }, faults: ['root'] };

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the namespaces of an environment in a cluster, as the webhook does.
+import {
+  asksCluster,
+  environmentOfNamespace,
+  exactNamespaces,
+  type Labels,
+} from '../../engine/context/namespaces.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import type { Cluster, Listing } from '../../webhook/index.ts';
+
+/** The Project of an audit, and the environment that was chosen. */
+export interface Audited {
+  readonly project: Project | undefined;
+  readonly environment: Environment | undefined;
+}
+
+/**
+ * An environment that states no namespaces has all of them.
+ * Rejects with {WebhookError} CLUSTER_*, and with NAMESPACE_UNKNOWN if it is unclear whether a namespace belongs to this environment
+ */
+export async function namespacesOf(
+  { project, environment }: Audited,
+  cluster: Cluster,
+  listing: Listing,
+): Promise<readonly string[]> {
+  const exact = environment && exactNamespaces(environment);
+  if (exact !== undefined) return exact;
+  const all = await listing.namespaces();
+  if (project === undefined || environment === undefined) return [...all.keys()];
+  if (environment.namespaces === undefined && !asksCluster(environment)) return [...all.keys()];
+  const { namespacesIn, placementOf } = await import('../../webhook/index.ts');
+  const isOwn = async (
+    environments: readonly Environment[],
+    namespace: string,
+    labels: Labels,
+  ): Promise<boolean> => {
+    const placement = await placementOf(namespace, { environments }, namespacesIn(cluster), labels);
+    const name =
+      placement === undefined
+        ? environmentOfNamespace({ environments }, namespace)?.name
+        : placement.environment;
+    return name === environment.name;
+  };
+  const here = project.environments.filter(
+    (one) => one.cluster === undefined || one.cluster === environment.cluster,
+  );
+  const alone = here.map((one) => (one.name === environment.name ? one : byNamesOnly(one)));
+  const own: string[] = [];
+  // The labels and lists of other environments matter only for a namespace that this one would take. Their other conflicts do not.
+  for (const [namespace, labels] of all)
+    if ((await isOwn(alone, namespace, labels)) && (await isOwn(here, namespace, labels)))
+      own.push(namespace);
+  return own;
+}
+
+const byNamesOnly = ({
+  namespaceSelector: _selector,
+  namespacesFrom: _list,
+  ...named
+}: Environment): Environment => named;
