@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the model of the configuration as YAML, with comments for the person who applies it.
-import { type Configuration, webhookOf } from './configuration/model.ts';
+import { type Configuration, FIXED_ANNOTATIONS, webhookOf } from './configuration/model.ts';
 
 export { JUDGED, type Judged } from './configuration/rules.ts';
 
@@ -14,6 +14,8 @@ kind: ValidatingWebhookConfiguration
 metadata:
   name: ${flow(name)}
   labels: {"app.kubernetes.io/name": "countersign"}
+  # Keeps AKS from adding to the namespaceSelector.
+  annotations: ${flow(FIXED_ANNOTATIONS)}
 # If the webhook does not answer, requests are refused. If it cannot be restarted, remove it with
 #   kubectl delete validatingwebhookconfiguration ${name}
 webhooks:

@@ -3,7 +3,7 @@
 import type { Project } from '../../engine/context/project.ts';
 import type { JudgeParts } from '../../engine/review/packed.ts';
 import { loadLock, memoryFile } from '../../project/bundles/lock.ts';
-import { messageOf } from '../../project/cause.ts';
+import { codeOf, messageOf } from '../../project/cause.ts';
 import type { ConfigurationSettings, JudgeSettings, RegistrationSettings } from '../../webhook/index.ts';
 import type { Args, Flags } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
@@ -172,15 +172,23 @@ export async function printManifest(args: Args, server: PrintedServer, io: Io): 
   return 0;
 }
 
-/** The configuration is often printed on a machine that cannot reach the policies, so a failure is only a warning. */
+const UNREACHABLE: ReadonlySet<string> = new Set([
+  'POLICY_UNREADABLE',
+  'REGISTRY_UNAVAILABLE',
+  'REGISTRY_REFUSED',
+  'TRUST_UNAVAILABLE',
+]);
+
+/** The configuration is often printed on a machine that cannot reach the policies, so that is only a warning. Faulty policies are an error. */
 async function partsOf({ state, judge }: PrintedServer, io: Io): Promise<JudgeParts | undefined> {
   const { judgeLoader } = await import('../../webhook/index.ts');
   const silent = { now: io.now, note: () => undefined, warn: () => undefined };
   try {
     return (await judgeLoader(judge(), silent)(loadLock(memoryFile(state)))).parts;
   } catch (error) {
+    if (!UNREACHABLE.has(String(codeOf(error)))) throw error;
     hostOf(io).warn(
-      `the configuration leaves out the kinds that the policies name, because they cannot be loaded: ${messageOf(error)}`,
+      `the configuration leaves out the kinds that the policies name, because they cannot be reached: ${messageOf(error)}`,
       'print it where the policies can be loaded, or name the kinds with --judge-kind',
     );
     return undefined;

@@ -75,6 +75,15 @@ export const OWN_WRITES: readonly OwnWrite[] = [
     kinds: ['EndpointSlice'],
     operations: WRITES,
   },
+  {
+    why: 'new nodes need its signatures in order to join',
+    users: usersOf('bootstrap-signer'),
+    group: '',
+    kinds: ['ConfigMap'],
+    operations: ['UPDATE'],
+    name: 'cluster-info',
+    namespace: 'kube-public',
+  },
   // The controller manager's own user is missing here, because it also updates workloads.
   {
     why: 'the garbage collector removes owners and finalizers',

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
@@ -37,6 +37,19 @@ describe('the flags of the configuration', () => {
     expect(err).toBe(
       'warning: the configuration leaves out kinds whose resources are unknown: Yeti\nhint: add --kubeconfig FILE, so that the API server can name them\n',
     );
+  });
+
+  it('fail for a faulty policy, and only warn of one that cannot be reached', async () => {
+    const file = join(state, 'broken.rego');
+    const missing = await print(`--policy ${file}`);
+    writeFileSync(file, 'package main\ndeny contains if {');
+    const broken = await print(`--policy ${file}`);
+    expect([missing.exit, missing.err.includes('cannot be reached'), broken.exit, broken.out]).toEqual([
+      0,
+      true,
+      4,
+      '',
+    ]);
   });
 
   it.each([

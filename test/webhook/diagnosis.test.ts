@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The cases that the cluster suite does not set up.
 import { describe, expect, it } from '@jest/globals';
+import { namespaceLabels, STATUS_UPDATE } from '../../webhook/configuration/conditions.ts';
 import { configurationOf, webhookOf } from '../../webhook/configuration/model.ts';
 import { casOf, registrationOf, rulesOf } from '../../webhook/diagnosis/configuration.ts';
 import type { Diagnosis } from '../../webhook/diagnosis/index.ts';
 import { namespacesOf } from '../../webhook/diagnosis/namespaces.ts';
 import { probe } from '../../webhook/diagnosis/probe.ts';
-import { namespaceOfDatabase, replicasOf } from '../../webhook/diagnosis/server.ts';
+import { namespaceOfDatabase, replicasOf, volumesOf } from '../../webhook/diagnosis/server.ts';
 import { WebhookError } from '../../webhook/error.ts';
 import { newCa } from '../../webhook/identity.ts';
 import type { StoredConfiguration } from '../../webhook/registration/stored.ts';
@@ -58,6 +59,17 @@ describe('the examination of a configuration', () => {
       { matchConditions: WEBHOOK.matchConditions.slice(1) },
       `warn: 1 of ${wanted.conditions.length} match conditions are missing or outdated, so some work of Kubernetes stops while the webhook is down`,
     ],
+    [
+      {
+        objectSelector: { matchLabels: { a: 'b' } },
+        matchConditions: [...WEBHOOK.matchConditions, { name: 'never', expression: 'false' }],
+      },
+      'fail: requests can pass unjudged because of an objectSelector, the match condition "never", which this version does not write',
+    ],
+    [
+      { matchConditions: [...WEBHOOK.matchConditions, STATUS_UPDATE, namespaceLabels(['a', 'b/c'], true)] },
+      'ok: the rules and match conditions are current',
+    ],
   ])('compares the rules (%#)', (change, result) => {
     expect(rulesOf(stored(change), wanted).map(said)).toEqual([result]);
   });
@@ -82,6 +94,25 @@ describe('the examination of the path', () => {
     const text = `the API server refused "/": HTTP ${status}${message === undefined ? '' : `: ${JSON.stringify(message)}`}`;
     const ask = () => Promise.reject(new WebhookError('CLUSTER_REFUSED', text));
     expect((await probe({ ask }, WEBHOOK, 'default')).result).toBe(result);
+  });
+
+  it('proves nothing by a dry run that a foreign condition may have let pass', async () => {
+    const ask = async () => ({ status: 201, value: {}, bytes: new Uint8Array() });
+    const webhook = { ...WEBHOOK, matchConditions: [{ name: 'never', expression: 'false' }] };
+    expect((await probe({ ask }, webhook, 'default')).result).toBe('unknown');
+  });
+
+  it.each([
+    [['a'], 'warn'],
+    [['a', 'b'], 'ok'],
+    [['a', 'c'], 'fail'],
+  ])('judges replicas with the claims %j as %s', async (claims, result) => {
+    const items = ['a', 'b'].map((name) => ({ metadata: { name }, status: { phase: 'Bound' } }));
+    const ask = async () => ({ status: 200, value: { items }, bytes: new Uint8Array() });
+    const pods = claims.map((claimName) => ({
+      spec: { volumes: [{ persistentVolumeClaim: { claimName } }] },
+    }));
+    expect((await volumesOf({ ask }, 'gate', pods)).map((one) => one.result)).toEqual([result]);
   });
 
   const pod = (nodeName: string, status = 'True') => ({

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { FIXED_CONDITIONS } from '../../webhook/configuration/conditions.ts';
+import { FIXED_CONDITIONS, volumeGrowth } from '../../webhook/configuration/conditions.ts';
 import { configurationOf } from '../../webhook/configuration/model.ts';
 import type { Target } from '../../webhook/configuration/target.ts';
 import { WebhookError } from '../../webhook/index.ts';
@@ -34,7 +34,11 @@ describe('the webhook configuration', () => {
     expect(parse(printed({ namespace: 'security', service }))).toEqual({
       apiVersion: 'admissionregistration.k8s.io/v1',
       kind: 'ValidatingWebhookConfiguration',
-      metadata: { name: 'countersign', labels: { 'app.kubernetes.io/name': 'countersign' } },
+      metadata: {
+        name: 'countersign',
+        labels: { 'app.kubernetes.io/name': 'countersign' },
+        annotations: { 'admissions.enforcer/disabled': 'true' },
+      },
       webhooks: [
         {
           name: 'admit.countersign.dev',
@@ -48,7 +52,9 @@ describe('the webhook configuration', () => {
               { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['kube-system', 'security'] },
             ],
           },
-          matchConditions: FIXED_CONDITIONS.map(({ name, expression }) => ({ name, expression })),
+          matchConditions: [...FIXED_CONDITIONS, volumeGrowth(['kube-system', 'security'])].map(
+            ({ name, expression }) => ({ name, expression }),
+          ),
           clientConfig: {
             service: { name: 'countersign', namespace: 'security', port: 443, path: '/v1/admit' },
             caBundle: Buffer.from(CA).toString('base64'),

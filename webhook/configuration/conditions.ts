@@ -96,6 +96,21 @@ export const FIXED_CONDITIONS: readonly Condition[] = [
   FINALIZER_REMOVAL,
 ];
 
+/** Lets the volumes of exempt namespaces grow. A webhook with a full disk would otherwise refuse to have that disk enlarged. */
+export const volumeGrowth = (exempt: readonly string[]): Condition => ({
+  why: 'updates that only change the capacity of a volume of an exempt namespace',
+  name: 'not-only-capacity-of-exempt-volume',
+  expression: unless(
+    IS_UPDATE,
+    "request.kind.group == '' && request.kind.kind == 'PersistentVolume'",
+    `has(oldObject.spec.claimRef) && has(oldObject.spec.claimRef.namespace) && oldObject.spec.claimRef.namespace in ${list(exempt)}`,
+    sameBut('object.spec', 'oldObject.spec', ['capacity']),
+    // The resizer notes the earlier capacity in an annotation.
+    sameBut('object.metadata', 'oldObject.metadata', ['annotations', ...BOOKKEEPING]),
+    'object.spec.capacity != oldObject.spec.capacity',
+  ),
+});
+
 /** Leaves out the status that a controller writes to a kind without the subresource `status`, such as Argo CD's Application. */
 export const STATUS_UPDATE: Condition = {
   why: 'updates that only change the status',
@@ -127,4 +142,23 @@ export function namespaceLabels(keys: readonly string[], areJudged: boolean): Co
     name: 'namespace-changes-environment',
     expression: alternatives.join(' || '),
   };
+}
+
+/** The condition of configurations that the first release printed. */
+const RELEASED =
+  "request.kind.group != 'rbac.authorization.k8s.io' || !(request.userInfo.username in ['system:apiserver', 'system:serviceaccount:kube-system:clusterrole-aggregation-controller'])";
+
+/** Whether Countersign writes this expression for some policies. Any other could keep every request from the webhook. */
+export function isOwnCondition(expression: string, exempt: readonly string[]): boolean {
+  const keys = (/\[([^[\]]*)\]\.exists\(k, /.exec(expression)?.[1] ?? '')
+    .split(', ')
+    .map((key) => key.slice(1, -1));
+  const own = [
+    ...FIXED_CONDITIONS,
+    volumeGrowth(exempt),
+    STATUS_UPDATE,
+    namespaceLabels(keys, true),
+    namespaceLabels(keys, false),
+  ];
+  return expression === RELEASED || own.some((one) => one.expression === expression);
 }

@@ -12,6 +12,8 @@ export interface WantedKind {
   readonly group?: string;
   /** Set if the kind matters only where the cluster has it. */
   readonly isOptional?: true;
+  /** Set if a name without a group means only Kubernetes' own kind or a known one, as in the shipped rules. */
+  readonly isKnown?: true;
 }
 
 /** A kind with the name of its resource. */
@@ -88,6 +90,14 @@ export function kindNamed(text: string): WantedKind | undefined {
   return group === undefined ? { kind } : { kind, group };
 }
 
+/** Reads an entry of the `kinds` of a compiled policy. engine/policy/reads/kinds.ts lists the forms. */
+export function kindOfRule(text: string): WantedKind | undefined {
+  if (text.startsWith('?')) return { kind: text.slice(1), isOptional: true };
+  if (text.endsWith('.*')) return kindNamed(text.slice(0, -2));
+  const named = kindNamed(text);
+  return named === undefined || named.group !== undefined ? named : { ...named, isKnown: true };
+}
+
 /** Reads a value of `--judge-kind`. @throws {UsageError} if it is malformed, or names a kind that is never sent */
 export function judgedKind(text: string): WantedKind {
   const [kind, flag] = [kindNamed(text), `--judge-kind ${JSON.stringify(text)}`];
@@ -116,18 +126,25 @@ export function resolveKinds(wanted: readonly WantedKind[], served: readonly Kin
   return {
     rules: [...Map.groupBy(further, ({ group }) => group)].sort(([a], [b]) => (a < b ? -1 : 1)).map(ruleOf),
     unknown: namesOf(found.filter(({ one, resources }) => resources.length === 0 && one.isOptional !== true)),
-    refused: namesOf(found.filter(({ resources }) => resources.length > 0 && resources.every(isNeverSent))),
+    refused: namesOf(
+      found.filter(
+        ({ one, resources }) =>
+          one.isOptional !== true && resources.length > 0 && resources.every(isNeverSent),
+      ),
+    ),
   };
 }
 
-/** A name without a group means Kubernetes' own kind or a known one, if there is one. Otherwise it means that kind in every group. */
+/** A name without a group means that kind in every group, because a rule that compares only the kind judges all of them. */
 function resourcesOf(
-  { kind, group }: WantedKind,
+  { kind, group, isKnown }: WantedKind,
   known: readonly KindResource[],
   served: readonly KindResource[],
 ): readonly KindResource[] {
-  const matches = (one: KindResource): boolean => one.kind === kind && (group ?? one.group) === one.group;
-  return known.some(matches) ? known.filter(matches) : served.filter(matches);
+  const name = kind.toLowerCase();
+  const matches = (one: KindResource): boolean =>
+    one.kind.toLowerCase() === name && (group ?? one.group) === one.group;
+  return [...known.filter(matches), ...(isKnown === true ? [] : served.filter(matches))];
 }
 
 function knownResources(): readonly KindResource[] {

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The one model of the ValidatingWebhookConfiguration. `--print-manifest` prints it, and `--register` writes it to the cluster.
-import { type Condition, FIXED_CONDITIONS, namespaceLabels, STATUS_UPDATE } from './conditions.ts';
+import {
+  type Condition,
+  FIXED_CONDITIONS,
+  namespaceLabels,
+  STATUS_UPDATE,
+  volumeGrowth,
+} from './conditions.ts';
 import { type KindResource, type ResolvedKinds, resolveKinds, type WantedKind } from './kinds.ts';
 import { FIXED_RULES, type ResourceRule } from './rules.ts';
 import type { PolicyScope } from './scope.ts';
@@ -8,6 +14,9 @@ import { addressOf, type ClientAddress, type Target } from './target.ts';
 
 export const WEBHOOK_NAME = 'admit.countersign.dev';
 export const CONFIGURATIONS = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
+
+/** Without it, AKS keeps adding to the `namespaceSelector` of every webhook. */
+export const FIXED_ANNOTATIONS = { 'admissions.enforcer/disabled': 'true' } as const;
 
 /** Step limits bound an evaluation to a few seconds, and an API server calls all validating webhooks at once within its 34 s. */
 const TIMEOUT_SECONDS = 10;
@@ -54,6 +63,7 @@ export function configurationOf(
   served: readonly KindResource[],
 ): Configuration {
   const { rules, unknown, refused } = resolveKinds([...scope.kinds, ...settings.kinds], served);
+  const exempt = [...new Set(['kube-system', ...settings.exempt])];
   const hasLabels = scope.namespaceLabels.length > 0;
   const areJudged = rules.some(
     ({ groups, resources }) => groups.includes('') && resources.includes('namespaces'),
@@ -62,9 +72,10 @@ export function configurationOf(
     name: settings.name,
     address: addressOf(settings.target),
     timeoutSeconds: settings.timeoutSeconds ?? TIMEOUT_SECONDS,
-    exempt: [...new Set(['kube-system', ...settings.exempt])],
+    exempt,
     conditions: [
       ...FIXED_CONDITIONS,
+      volumeGrowth(exempt),
       ...(rules.length > 0 ? [STATUS_UPDATE] : []),
       ...(hasLabels ? [namespaceLabels(scope.namespaceLabels, areJudged)] : []),
     ],

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives from the policies and the Project what the webhook must be asked about, besides the fixed rules.
-import { listAt } from '../../attest/members.ts';
 import { selectorKeys } from '../../engine/context/namespaces.ts';
 import type { Project } from '../../engine/context/project.ts';
 import type { JudgeParts, PackedRules } from '../../engine/review/packed.ts';
-import { kindNamed, type WantedKind } from './kinds.ts';
+import { kindOfRule, type WantedKind } from './kinds.ts';
 
 /** The requests that loaded policies need. */
 export interface PolicyScope {
@@ -50,5 +49,5 @@ function ruleSetsOf(parts: JudgeParts | undefined): readonly PackedRules[] {
 
 const kindsOfRules = ({ policies }: PackedRules): readonly WantedKind[] =>
   policies
-    .flatMap(({ parts }) => (parts.kind === 'compiled' ? listAt(parts.compiled, 'kinds') : []))
-    .flatMap((name) => kindNamed(String(name)) ?? []);
+    .flatMap(({ parts }) => (parts.kind === 'compiled' ? (parts.compiled.kinds ?? []) : []))
+    .flatMap((name) => kindOfRule(name) ?? []);

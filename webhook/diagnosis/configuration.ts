@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Examines the stored configuration itself: whether it is switched on, its CAs, and its rules.
 import { X509Certificate } from 'node:crypto';
-import { listAt, textAt } from '../../attest/members.ts';
+import { at, isRecord, listAt, textAt, textsAt } from '../../attest/members.ts';
+import { isOwnCondition } from '../configuration/conditions.ts';
 import type { Configuration } from '../configuration/model.ts';
 import { DAY_MS } from '../identity.ts';
 import { ANNOTATIONS, type StoredConfiguration } from '../registration/stored.ts';
@@ -90,6 +91,25 @@ const VITAL = [
   ['', 'secrets', 'CREATE'],
 ] as const;
 
+/** The namespaces that a webhook leaves out by name. */
+export const exemptOf = (webhook: unknown): readonly string[] =>
+  textsAt(listAt(webhook, 'namespaceSelector', 'matchExpressions')[0], 'values');
+
+/** The additions to a webhook that keep requests from it. */
+export function bypassesOf(webhook: unknown): readonly string[] {
+  const selector = at(webhook, 'objectSelector');
+  const labels = at(selector, 'matchLabels');
+  const selects =
+    Object.keys(isRecord(labels) ? labels : {}).length + listAt(selector, 'matchExpressions').length > 0;
+  const foreign = listAt(webhook, 'matchConditions').filter(
+    (one) => !isOwnCondition(textAt(one, 'expression') ?? '', exemptOf(webhook)),
+  );
+  return [
+    ...(selects ? ['an objectSelector'] : []),
+    ...foreign.map((one) => `the match condition ${JSON.stringify(textAt(one, 'name'))}`),
+  ];
+}
+
 /** Compares the stored rules and conditions with those that this version wants for the given policies. */
 export function rulesOf(stored: StoredConfiguration, wanted: Configuration): readonly Diagnosis[] {
   const { ok, warn, fail } = about('rules');
@@ -108,7 +128,13 @@ export function rulesOf(stored: StoredConfiguration, wanted: Configuration): rea
   const expressions = listAt(webhook, 'matchConditions').map((one) => textAt(one, 'expression'));
   const lacking = wanted.conditions.filter(({ expression }) => !expressions.includes(expression));
   const vital = VITAL.filter(([group, resource, operation]) => sends(webhook, group, resource, operation));
+  const bypasses = bypassesOf(webhook);
   const found = [
+    bypasses.length > 0 &&
+      fail(
+        `requests can pass unjudged because of ${listed(bypasses)}, which this version does not write`,
+        hint,
+      ),
     vital.length > 0 &&
       fail(
         `the rules include ${listed(vital.map(([, resource]) => resource))}, which must never depend on the webhook`,

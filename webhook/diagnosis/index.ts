@@ -8,7 +8,7 @@ import { configurationOf } from '../configuration/model.ts';
 import { scopeOf } from '../configuration/scope.ts';
 import { WebhookError } from '../error.ts';
 import { readConfiguration, type StoredConfiguration } from '../registration/stored.ts';
-import { casOf, registrationOf, rulesOf } from './configuration.ts';
+import { casOf, exemptOf, registrationOf, rulesOf } from './configuration.ts';
 import { dependenciesOf, otherWebhooksOf, type PartName } from './dependencies.ts';
 import { about, type Diagnosis, type Subject } from './diagnosis.ts';
 import { namespacesOf } from './namespaces.ts';
@@ -58,7 +58,12 @@ async function examineRules(
   stored: StoredConfiguration,
 ): Promise<readonly Diagnosis[]> {
   // Only rules and conditions are compared, so the target does not matter.
-  const settings = { name, target: { service: { name, namespace: name } }, exempt: [], kinds: [] };
+  const settings = {
+    name,
+    target: { service: { name, namespace: name } },
+    exempt: exemptOf(stored.webhooks[0]),
+    kinds: [],
+  };
   return rulesOf(stored, configurationOf(settings, scopeOf(parts, project), await discoverKinds(api)));
 }
 

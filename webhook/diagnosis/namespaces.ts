@@ -12,7 +12,7 @@ export interface NamespaceFacts {
   readonly project: Project | undefined;
 }
 
-/** Kubernetes creates these namespaces, and writes nothing there that is judged. */
+/** Kubernetes creates these namespaces, and its own writes there are exempt. */
 const IDLE = ['kube-public', 'kube-node-lease'];
 
 export function namespacesOf({ all, judged, own, project }: NamespaceFacts): readonly Diagnosis[] {

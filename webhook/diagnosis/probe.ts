@@ -2,6 +2,7 @@
 // Finds out whether the API server reaches the webhook. A dry run takes the real way, through network, service and certificate.
 import { textAt } from '../../attest/members.ts';
 import { WebhookError } from '../error.ts';
+import { bypassesOf } from './configuration.ts';
 import { about, type Diagnosis } from './diagnosis.ts';
 import { type Api, sends } from './objects.ts';
 
@@ -13,6 +14,7 @@ const { ok, fail, unknown } = about('reachable');
 export async function probe(api: Api, webhook: unknown, namespace: string | undefined): Promise<Diagnosis> {
   if (
     namespace === undefined ||
+    bypassesOf(webhook).length > 0 ||
     !sends(webhook, '', 'configmaps', 'CREATE') ||
     textAt(webhook, 'failurePolicy') !== 'Fail'
   )

@@ -76,10 +76,12 @@ export async function volumesOf(
         `if no replica is ready, ${wayOut}`,
       ),
     ];
+  if (pods.length > 1 && new Set(names).size >= pods.length)
+    return [ok('each replica has its own volume, so the others can admit a replacement for a lost one')];
   return [
     warn(
       `the webhook needs a volume (${listed(names)}), and a replacement for a lost PersistentVolume is refused while no replica runs`,
-      `after such a loss, ${wayOut}; replicas with --secret and a ledger in PostgreSQL need no volume`,
+      `after such a loss, ${wayOut}; replicas with --secret, a ledger in PostgreSQL and "inputs: none" need no volume`,
     ),
   ];
 }

@@ -2,6 +2,7 @@
 // Compares the stored configuration with the one that this replica wants, and writes the difference.
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { at } from '../../attest/members.ts';
 import { type Authorities, bundleOf } from '../certificate.ts';
 import type { KindResource } from '../configuration/kinds.ts';
 import {
@@ -11,6 +12,7 @@ import {
   webhookOf,
 } from '../configuration/model.ts';
 import type { PolicyScope } from '../configuration/scope.ts';
+import { addressOf, type Target } from '../configuration/target.ts';
 import type { Log, LogEvent } from '../log.ts';
 import { type Claim, claimOf, moveOf, nextClaim } from './claim.ts';
 import { openStopwatch } from './stopwatch.ts';
@@ -49,6 +51,9 @@ export type Keeper = (stored: StoredConfiguration, loaded: Loaded) => Promise<Pr
 const MOST_REPAIRS = 20;
 const MINUTE_MS = 60_000;
 const DISCOVERY_MS = 10_000;
+
+const FOREIGN =
+  'the configuration calls another address, so this server leaves it alone: choose another with --configuration NAME, or remove its "webhooks" to move it here';
 
 export function openKeeper(options: KeeperOptions): Keeper {
   const { settings, discover, elapsedMs } = options;
@@ -116,11 +121,17 @@ export function openKeeper(options: KeeperOptions): Keeper {
     if (loaded.authorities.next !== undefined && stored.annotation('renewCa') !== undefined)
       return patch(stored, { annotations: { renewCa: null } });
     const text = stored.webhooks.length === 0 ? undefined : stored.annotation('claim');
-    const move = moveOf(own, claimOf(text), unchanged(text));
+    const claim = claimOf(text);
+    if (claim?.wish !== wish && callsAnother(stored, settings.target)) {
+      options.onCompared(false);
+      say({ level: 'error', ...about, result: 'foreign', message: FOREIGN });
+      return 'settled';
+    }
+    const move = moveOf(own, claim, unchanged(text));
     if (move !== 'wait' && 'write' in move) return write(stored, move.write, loaded);
     options.onCompared(false);
     say({
-      level: 'info',
+      level: 'warn',
       ...about,
       result: 'yielded',
       message: 'a replica with newer policies, other flags or another CA keeps the configuration',
@@ -132,11 +143,20 @@ export function openKeeper(options: KeeperOptions): Keeper {
 const patch = (stored: StoredConfiguration, change: ConfigurationChange): Promise<Progress> =>
   stored.patch(change).then(() => 'stale');
 
+/** A server at another address is no replica. It might be a trial on a laptop, which must not replace the webhook of a cluster. */
+const callsAnother = ({ webhooks }: StoredConfiguration, target: Target): boolean =>
+  webhooks.length > 0 &&
+  !Object.entries(addressOf(target)).every(([member, own]) =>
+    isDeepStrictEqual(at(webhooks[0], 'clientConfig', member), own),
+  );
+
 /** The digest leaves out the content of the Secret and the kinds of the cluster, because replicas learn of both at different moments. */
 function wishOf({ settings, secret }: KeeperOptions, { scope, authorities, recordKey }: Loaded): string {
   const configuration = configurationOf(settings, scope, []);
   const kinds = new Set(
-    [...scope.kinds, ...settings.kinds].map(({ kind, group }) => `${kind}.${group ?? '*'}`),
+    [...scope.kinds, ...settings.kinds].map(
+      ({ kind, group, isKnown }) => `${kind}.${group ?? (isKnown ? '' : '*')}`,
+    ),
   );
   const facts = [webhookOf(configuration, secret ?? bundleOf(authorities)), [...kinds].sort(), recordKey];
   return hash('sha256', JSON.stringify(facts), 'hex').slice(0, 16);

@@ -2,7 +2,7 @@
 // The ValidatingWebhookConfiguration as the cluster has it, and its annotations.
 import { at, listAt, textAt } from '../../attest/members.ts';
 import type { ClusterApi } from '../cluster/index.ts';
-import { CONFIGURATIONS } from '../configuration/model.ts';
+import { CONFIGURATIONS, FIXED_ANNOTATIONS } from '../configuration/model.ts';
 
 export const ANNOTATIONS = {
   /** Set by an operator, with a reason as its value: the configuration stays without webhooks. */
@@ -70,7 +70,11 @@ export async function readConfiguration(
 
 /** Creates the configuration without webhooks, unless it exists. Rejects with {WebhookError} CLUSTER_* */
 export async function createConfiguration(api: Pick<ClusterApi, 'ask'>, name: string): Promise<void> {
-  const metadata = { name, labels: { 'app.kubernetes.io/name': 'countersign' } };
+  const metadata = {
+    name,
+    labels: { 'app.kubernetes.io/name': 'countersign' },
+    annotations: FIXED_ANNOTATIONS,
+  };
   const body = {
     apiVersion: 'admissionregistration.k8s.io/v1',
     kind: 'ValidatingWebhookConfiguration',

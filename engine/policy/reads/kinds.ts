@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the kinds of objects that rules ask for, so that a webhook can have them sent. Only the text of Rego is analysed: a kind counts if
-// it is compared with the kind of the judged object. A rule that takes its kinds from data lists them in its metadata, as `custom.kinds`.
+// Finds the kinds of objects that rules ask for, so that a webhook can have them sent. Only the text of Rego is analysed. A rule that takes
+// its kinds from data lists them in its metadata, as `custom.kinds`.
 import { textsAt } from '../../../attest/members.ts';
 import type { RegoModuleInfo, RegoSource } from '../../toolchain/rego.ts';
 import type { Entry } from '../rule.ts';
@@ -21,6 +21,7 @@ interface Package {
   readonly code: string;
   /** The kinds that its metadata lists. */
   readonly stated: readonly string[];
+  readonly isShipped: boolean;
 }
 
 /** Code whose names another package sees, with the prefix that they have there. */
@@ -29,7 +30,13 @@ interface Visible {
   readonly code: string;
 }
 
-/** The sorted kinds that the rules of `entries` and their libraries name, as `Kind` or `Kind.group`. Rules for pipelines only are left out. */
+/**
+ * The sorted kinds that the rules of `entries` and their libraries name. Rules for pipelines only are left out.
+ * - `Kind`: a shipped rule compares it with the kind of the object, and means a known group.
+ * - `Kind.group`: the metadata lists it.
+ * - `Kind.*`: another rule compares or lists it, and may mean any group.
+ * - `?word`: a text in another rule. It may be compared in a way that the text does not show, so it counts if a cluster has such a kind.
+ */
 export function kindsNamedBy(
   entries: readonly Entry[],
   modules: readonly RegoModuleInfo[],
@@ -46,15 +53,27 @@ export function kindsNamedBy(
   for (const one of used) {
     const libraries = librariesOf(one, all);
     for (const library of libraries) used.add(library);
-    for (const kind of [...one.stated, ...comparedIn(one.code, libraries)]) kinds.add(kind);
+    for (const kind of [...one.stated, ...comparedIn(one.code, libraries)])
+      kinds.add(one.isShipped || kind.includes('.') ? kind : `${kind}.*`);
   }
+  for (const word of wordsIn([...used].filter(({ isShipped }) => !isShipped))) kinds.add(`?${word}`);
   return [...kinds].sort();
 }
 
+/** The texts that could be kinds, if the packages read a kind at all. Those in other cases count only if the case of a kind is changed. */
+function wordsIn(packages: readonly Package[]): readonly string[] {
+  const code = packages.map((one) => one.code).join('\n');
+  if (!/kind/i.test(code)) return [];
+  const isFolded = /\b(?:lower|upper)\([^()\n]*kind/i.test(code);
+  return matches(code, isFolded ? '"([A-Za-z][A-Za-z0-9]{0,62})"' : '"([A-Z][A-Za-z0-9]{0,62})"');
+}
+
 function packagesIn(modules: readonly RegoModuleInfo[], sources: readonly RegoSource[]): readonly Package[] {
+  const isPack = sources.every(({ file }) => /^policies[\\/](?:rules|lib)[\\/]/.test(file));
   const textOf = new Map(sources.map(({ file, text }) => [file, text]));
   return [...Map.groupBy(modules, (module) => module.package)].map(([name, files]) => ({
     name,
+    isShipped: name.startsWith('countersign.lib.') || (isPack && name.startsWith('countersign.')),
     code: files.map(({ file }) => codeOf(textOf.get(file) ?? '')).join('\n'),
     stated: files.flatMap(({ annotations }) => annotations.flatMap(({ custom }) => textsAt(custom, 'kinds'))),
   }));

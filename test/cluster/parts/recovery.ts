@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import type { PartSetting } from '../part.ts';
 import { freePort } from '../process.ts';
 import { whileDown, whileUp } from '../recovery/doctor.ts';
-import { exactWriters, limitsOfFinalizers, namespaceLabels, ownWork, stillJudged } from '../recovery/down.ts';
+import {
+  exactWriters,
+  limitsOfFinalizers,
+  namespaceLabels,
+  ownVolume,
+  ownWork,
+  stillJudged,
+} from '../recovery/down.ts';
 import { furnish, writeProject } from '../recovery/setting.ts';
 import { wayBack } from '../recovery/way_back.ts';
 import { startBalancer } from '../registration/balancer.ts';
@@ -38,6 +45,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   await first.running.stop('SIGKILL');
   await ownWork(scene);
   await limitsOfFinalizers(scene);
+  await ownVolume(scene);
   await namespaceLabels(scene);
   await exactWriters(scene);
   await whileDown(scene, project);

@@ -121,6 +121,24 @@ export async function limitsOfFinalizers({ admin, tally }: Scene): Promise<void>
   );
 }
 
+export async function ownVolume({ admin, tally }: Scene): Promise<void> {
+  await tally.check(
+    'webhook down: its own volume can grow, but cannot change otherwise, and no other volume can grow',
+    async () => {
+      const capacity = { storage: '2Gi' };
+      const patch = async (name: string, spec: object): Promise<string> =>
+        outcomeOf(await tryPatch(admin, `/api/v1/persistentvolumes/${name}`, { spec }));
+      const outcomes = await Promise.all([
+        patch('state', { capacity }),
+        patch('state', { capacity, accessModes: ['ReadWriteMany'] }),
+        patch('spare', { capacity }),
+      ]);
+      expectSame('outcomes', outcomes, ['done', 'sent', 'sent']);
+      return undefined;
+    },
+  );
+}
+
 export async function namespaceLabels({ admin, tally }: Scene): Promise<void> {
   await tally.check(
     'an update of a namespace is sent only if it changes a label that a selector reads',
@@ -204,6 +222,23 @@ export async function exactWriters({ admin, tally }: Scene): Promise<void> {
       return undefined;
     },
   );
+  await tally.check('only the bootstrap signer may update cluster-info', async () => {
+    const args = [
+      'patch',
+      'configmap',
+      'cluster-info',
+      '--namespace',
+      'kube-public',
+      '--patch',
+      '{"data":{"jws":"a"}}',
+    ];
+    const users = ['system:serviceaccount:kube-system:bootstrap-signer', 'alice'];
+    expectSame('outcomes', await Promise.all(users.map((user) => outcomeAs(admin, user, args))), [
+      'done',
+      'sent',
+    ]);
+    return undefined;
+  });
   await tally.check(
     'the user of all controllers may change owners and scale down, and nothing else',
     async () => {

@@ -47,10 +47,11 @@ export async function deploy(admin: Access, place: string, spec: object, replica
 /** The webhook's own pod, with a volume and a database, and the service through which the API server reaches `port` on this machine. */
 async function ownPath(admin: Access, port: number): Promise<void> {
   const storage = { accessModes: ['ReadWriteOnce'], storageClassName: 'disk' };
-  await must(admin, 'POST', '/api/v1/persistentvolumes', {
-    metadata: { name: 'state' },
-    spec: { ...storage, capacity: { storage: '1Gi' }, hostPath: { path: '/state' } },
-  });
+  for (const name of ['state', 'spare'])
+    await must(admin, 'POST', '/api/v1/persistentvolumes', {
+      metadata: { name },
+      spec: { ...storage, capacity: { storage: '1Gi' }, hostPath: { path: `/${name}` } },
+    });
   await must(admin, 'POST', '/api/v1/namespaces/countersign/persistentvolumeclaims', {
     metadata: { name: 'state' },
     spec: { ...storage, volumeName: 'state', resources: { requests: { storage: '1Gi' } } },
@@ -97,6 +98,7 @@ export async function furnish(admin: Access, port: number): Promise<void> {
   await Promise.all([
     ownPath(admin, port),
     withFinalizers(admin),
+    must(admin, 'POST', '/api/v1/namespaces/kube-public/configmaps', { metadata: { name: 'cluster-info' } }),
     deploy(admin, 'shop/web', podSpec(), 2),
     deploy(admin, 'shop/parent', podSpec()),
     deploy(admin, 'calico/calico-node', podSpec('quay.io/calico/node:v3.30.0')),

@@ -110,6 +110,25 @@ describe('replicas', () => {
     expect(furtherResources(world)).toEqual(['limitranges']);
   });
 
+  it('keep their configuration when a server with another address starts, until it is emptied', async () => {
+    const world = openWorld();
+    const first = await openReplica(world, { name: 'first' });
+    const laptop = await openReplica(world, {
+      name: 'laptop',
+      hasSecret: false,
+      target: { url: 'https://laptop.example' },
+    });
+    await first.settle();
+    for (let round = 0; round < 3; round += 1) await passTime(world, 60_000, laptop);
+    expect([at(world.webhook(), 'clientConfig', 'url'), results(laptop)]).toEqual([
+      'https://gate.example/v1/admit',
+      ['foreign'],
+    ]);
+    world.write(CONFIGURATION, { webhooks: [] });
+    await laptop.settle();
+    expect(at(world.webhook(), 'clientConfig', 'url')).toBe('https://laptop.example/v1/admit');
+  });
+
   it('with different CAs do not overwrite each other', async () => {
     const world = openWorld();
     const older = await openReplica(world, { name: 'older', hasSecret: false });

@@ -8,7 +8,7 @@ import { discoverKinds } from '../../../webhook/configuration/discovery.ts';
 import {
   judgedKind,
   type KindResource,
-  kindNamed,
+  kindOfRule,
   resolveKinds,
 } from '../../../webhook/configuration/kinds.ts';
 
@@ -40,12 +40,13 @@ function named(
   return kindsNamedBy(entries, modules, sources);
 }
 
+const isCompared = (name: string): boolean => !name.startsWith('?');
 const main = (body: string): RegoSource => ({ file: 'main.rego', text: `package main\n${body}` });
 
 /** The further resources for some kinds, and the kinds that are left out. */
 function resolved(names: readonly string[], served: readonly KindResource[] = []) {
   const { rules, ...rest } = resolveKinds(
-    names.flatMap((name) => kindNamed(name) ?? []),
+    names.flatMap((name) => kindOfRule(name) ?? []),
     served,
   );
   return { sent: rules.map(({ groups, resources }) => `${groups}: ${resources.join(' ')}`), ...rest };
@@ -68,7 +69,24 @@ describe('the kinds that rules name', () => {
     ['input.subjects[_].kind == "User"; input.roleRef.kind == "Role"; subject.kind == "Group"', []],
     ['input.spec.type == "Ant" # input.kind == "Bee"', []],
   ])('are found in %j', (body, kinds) => {
-    expect(named([main(`deny if {\n${body}\n}`)], /main/)).toEqual(kinds);
+    expect(named([main(`deny if {\n${body}\n}`)], /main/).filter(isCompared)).toEqual(
+      kinds.map((kind) => `${kind}.*`),
+    );
+  });
+
+  it.each([
+    [
+      'is_kind(name) if input.kind == name\ndeny if is_kind("PersistentVolumeClaim")',
+      [': persistentvolumeclaims'],
+    ],
+    ['kinds := {"LimitRange", "Always"}\ndeny if { some k in kinds; input.kind == k }', [': limitranges']],
+    ['deny if lower(input.kind) == "storageclass"', ['storage.k8s.io: storageclasses']],
+    ['deny if input.kind == "Bucket"', ['s3.example: buckets', 'source.toolkit.fluxcd.io: buckets']],
+    ['deny if { input.kind == "Pod"; object.get(input.metadata, "namespace", "") }', []],
+    ['deny if input.spec.scope == "Namespace"', []],
+  ])('are sent for a rule of the user: %j', (body, sent) => {
+    const served = [{ group: 's3.example', kind: 'Bucket', resource: 'buckets' }];
+    expect(resolved(named([main(body)], /main/), served)).toEqual({ sent, unknown: [], refused: [] });
   });
 
   it('include those of the libraries that the rules use, and of no other', () => {
@@ -77,7 +95,7 @@ describe('the kinds that rules name', () => {
       { file: 'kube.rego', text: 'package lib.kube\nkind := input.kind\nis_bee if kind == "Bee"' },
       { file: 'other.rego', text: 'package lib.other\nis_cat if input.kind == "Cat"' },
     ];
-    expect(named(sources, /main/)).toEqual(['Ant', 'Bee']);
+    expect(named(sources, /main/)).toEqual(['?Ant', '?Bee', 'Ant.*', 'Bee.*']);
   });
 
   it('include those of the metadata, unless the rule is only for pipelines', () => {
@@ -123,8 +141,9 @@ describe('the resources of kinds', () => {
 
   it.each([
     [['Role'], []],
+    [['Role.*'], ['iam.example: roles']],
     [['Role.iam.example'], ['iam.example: roles']],
-    [['Mouse'], ['a.example: mice', 'b.example: mouses']],
+    [['Mouse.*'], ['a.example: mice', 'b.example: mouses']],
     [['Mouse.b.example'], ['b.example: mouses']],
     [
       ['Endpoints', 'StorageClass', 'Namespace'],
@@ -144,7 +163,12 @@ describe('the resources of kinds', () => {
       'TokenReview',
       'ValidatingWebhookConfiguration',
     ];
-    expect(resolved([...refused, 'Yeti'], served)).toEqual({ sent: [], unknown: ['Yeti'], refused });
+    expect(
+      resolved(
+        [...refused, 'Yeti'].map((kind) => `${kind}.*`),
+        served,
+      ),
+    ).toEqual({ sent: [], unknown: ['Yeti'], refused });
   });
 
   it.each([
