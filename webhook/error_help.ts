@@ -75,7 +75,7 @@ export const WEBHOOK_HELP = {
   },
   DEADLINE: {
     cause: 'The server did not decide before the caller stopped waiting.',
-    cure: 'Try again. If the code returns often, run more replicas, or raise `timeoutSeconds` in the ValidatingWebhookConfiguration. For a check, send fewer objects.',
+    cure: 'Try again. If the code returns often, run more replicas, or raise `timeoutSeconds` of the webhook configuration with `serve --webhook-timeout`. For a check, send fewer objects.',
   },
   OVERLOADED: {
     cause: 'The server is already judging as many admissions as it may.',
