@@ -56,7 +56,7 @@ done
 [[ -z $tarball || -f $tarball ]] || fail "\"$tarball\" does not exist" 'npm pack makes this file'
 [[ -n $tarball || -f $here/../scripts/build.ts ]] || fail 'this folder is not in a clone of Countersign' 'name the package with --tarball'
 for program in buildah mmdebstrap npm; do
-  command -v "$program" >/dev/null || fail "$program is not installed" 'run: apt-get install buildah mmdebstrap npm; or use Containerfile.base'
+  command -v "$program" >/dev/null || fail "$program is not installed" 'run: apt-get install buildah mmdebstrap npm; or build deploy/Containerfile on a base image'
 done
 
 work=$(mktemp -d)
@@ -110,4 +110,4 @@ if ! buildah info >/dev/null 2>&1; then
   export STORAGE_DRIVER=vfs
   echo 'note: the image is stored with the driver vfs: set STORAGE_DRIVER=vfs for further commands of buildah' >&2
 fi
-buildah build --isolation chroot --pull-never --file "$here/Containerfile" --tag "$name" "$context"
+buildah build --isolation chroot --pull-never --file "$here/Containerfile.scratch" --tag "$name" "$context"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Containerfile.base builds on an image with Node and npm. The suite pulls no image, so it lends this machine's npm to our own image.
+// Containerfile builds on an image with Node and npm. The suite pulls no image, so it lends this machine's npm to our own image.
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { expectSame, type Tally } from '../cluster/checks/tally.ts';
 import { must, openContainer } from './buildah.ts';
 
-const FILE = join(import.meta.dirname, '..', '..', 'deploy', 'Containerfile.base');
+const FILE = join(import.meta.dirname, '..', '..', 'deploy', 'Containerfile');
 
 /** Makes a base image: the given one as root, with Node and npm, and without Countersign. */
 async function baseOf(image: string): Promise<string> {
@@ -27,7 +27,7 @@ async function baseOf(image: string): Promise<string> {
 }
 
 export async function onBase(image: string, tarball: string, tally: Tally): Promise<void> {
-  await tally.check('Containerfile.base builds from TARBALL and BASE, and its image runs', async () => {
+  await tally.check('Containerfile builds from TARBALL and BASE, and its image runs', async () => {
     const given = [`BASE=${await baseOf(image)}`, `TARBALL=${basename(tarball)}`];
     const cache = `${await must('npm', 'config', 'get', 'cache')}:/cache`;
     await must(

@@ -147,6 +147,19 @@ export async function alerts(
     );
     return `${CASES.length} cases`;
   });
+  await tally.check('the dashboard shows a single new denial, and leaves out an old one', async () => {
+    const input_series = [
+      { series: of('denials_total', 'rule="new"'), values: '_x9 1 1' },
+      { series: of('denials_total', 'rule="old"'), values: flat(7) },
+    ];
+    const expr = dashboardQueries(objects).find((query) => query.includes('countersign_denials_total'));
+    const exp_samples = [{ labels: '{rule="new", namespace="countersign"}', value: 1 }];
+    const tests = [
+      { interval: '1m', input_series, promql_expr_test: [{ expr, eval_time: '10m', exp_samples }] },
+    ];
+    await ask(['test', 'rules'], 'denials.json', { tests });
+    return undefined;
+  });
   await tally.check('promtool accepts each query of the dashboard', async () => {
     const rules = dashboardQueries(objects).map((expr, index) => ({ record: `query${index}`, expr }));
     await ask(['check', 'rules'], 'dashboard.json', { groups: [{ name: 'dashboard', rules }] });

@@ -31,7 +31,7 @@ export async function threeReplicas(scene: Scene, program: string): Promise<void
   await tally.check(
     'Helm 4 installs three replicas, one on each node, in a restricted namespace',
     async () => {
-      expectParts('notes', await install(), ['kubectl delete validatingwebhookconfiguration countersign']);
+      expectParts('notes', await install(), ['kubectl patch validatingwebhookconfiguration countersign']);
       const pods = () => podsOf(admin, NAMESPACE, 'app.kubernetes.io/name=countersign');
       await rolledOut(admin, NAMESPACE, 3);
       expectSame('nodes', (await pods()).map(({ node }) => node).sort(), ['node-1', 'node-2', 'node-3']);

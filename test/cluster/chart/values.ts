@@ -60,6 +60,16 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
     environment({ enforce: 'warn', packs: [{ name: 'c', enforce: 'deny' }] }),
     { warnOnly: false },
   ],
+  [
+    'nothing loads the rule "a.rego"',
+    { files: { 'a.rego': '' } },
+    { extraArgs: ['--policy=/etc/project/a.rego'] },
+  ],
+  [
+    'nothing loads the rule "a.rego"',
+    { ...project({}), files: { 'a.rego': '' } },
+    project({ policies: [{ path: 'a.rego' }] }),
+  ],
   ['inventory.resources is empty', project({ inventory: { kinds: [{}] } }), INGRESSES],
   ['inventory.resources must not contain secrets', resources('secrets'), INGRESSES],
   ['/inventory/resources/0/resources/0', resources('*'), INGRESSES],

@@ -8,7 +8,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No replica of the webhook is ready, so the cluster refuses changes.
-          description: Read the events and logs of its pods. To take the webhook out, delete its ValidatingWebhookConfiguration.
+          description: Read the events and logs of its pods. To switch the webhook off, follow docs/recovery.md.
       - alert: CountersignUnreachable
         expr: sum(rate(apiserver_admission_webhook_rejection_count{name="admit.countersign.dev", error_type="calling_webhook_error"}[5m])) > 0
         for: 10m
@@ -29,7 +29,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The webhook configuration is missing or out of date, so changes may pass without a decision.
-          description: If somebody deleted the configuration, install it again. Otherwise read the event "registration" in the log.
+          description: If somebody switched the webhook off or deleted its configuration, follow docs/recovery.md. Otherwise read the event "registration" in the log.
       - alert: CountersignInventoryUnusable
         expr: countersign_inventory_usable{job="countersign"} == 0
         for: 2m

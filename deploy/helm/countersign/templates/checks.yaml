@@ -42,6 +42,13 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if not (or $project.policies (regexMatch "(^| )(--policy|-p)([ =]|$)" (join " " .Values.extraArgs))) }}
+{{- range keys $files | sortAlpha }}
+{{- if hasSuffix ".rego" . }}
+{{- fail (printf "nothing loads the rule %q of files: name it under \"policies\" of a Project, or add --policy=/etc/project/%s to extraArgs" . .) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- range $project.policies }}
 {{- $path := toString .path }}
 {{- $isPresent := or (hasPrefix "oci://" $path) (isAbs $path) (eq (clean $path) ".") }}

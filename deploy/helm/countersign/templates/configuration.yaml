@@ -1,5 +1,5 @@
 # The server writes "webhooks". The chart leaves that member out, so that an upgrade keeps what the server wrote.
-# In an emergency: kubectl delete validatingwebhookconfiguration {{ .Values.name }}
+# docs/recovery.md says how to switch the webhook off in an emergency.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
@@ -7,3 +7,5 @@ metadata:
   annotations:
     # Argo CD creates the highest wave last and deletes it first.
     argocd.argoproj.io/sync-wave: "1"
+    # Without this annotation, AKS and the server would keep undoing each other's changes of namespaceSelector.
+    admissions.enforcer/disabled: "true"
