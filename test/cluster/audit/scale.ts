@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Measures the audit of a server on a real API server: node test/cluster/audit/scale.ts [OBJECTS]
-// The memory is read from /proc, so this runs only on Linux.
+// Memory and processor time are read from /proc, so this runs only on Linux.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -73,6 +73,15 @@ const mibOf = (pid: number, name: string): number =>
     Number(new RegExp(`${name}:\\s+(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024,
   );
 
+/** The processor time of a process since its start. Linux counts it in hundredths of a second. */
+function cpuSecondsOf(pid: number): number {
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8')
+    .replace(/^.*\) /, '')
+    .split(' ')
+    .slice(11);
+  return (Number(user) + Number(system)) / 100;
+}
+
 stopAllAtExit();
 const directory = mkdtempSync(join(tmpdir(), 'countersign-audit-scale-'));
 const plane = await startControlPlane(await buildCluster(), join(directory, 'control-plane'));
@@ -98,7 +107,7 @@ try {
       (name) => `${name} ${field(line, name)}`,
     );
     process.stdout.write(
-      `${title}: ${figures.join(', ')}; memory ${mibOf(pid, 'VmRSS')} MiB, peak ${mibOf(pid, 'VmHWM')} MiB\n`,
+      `${title}: ${figures.join(', ')}; CPU since the start ${cpuSecondsOf(pid)} s; memory ${mibOf(pid, 'VmRSS')} MiB, peak ${mibOf(pid, 'VmHWM')} MiB\n`,
     );
   };
   try {
