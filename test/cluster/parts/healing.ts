@@ -72,13 +72,16 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
       async () => {
         const { code, stdout, stderr } = await runProgram(
           process.execPath,
-          [LAUNCHER, 'replay', '--from', '2000-01-01', '--state', settings.state],
+          [LAUNCHER, 'replay', '--partial', '--from', '2000-01-01', '--state', settings.state],
           '',
           180_000,
         );
         expectSame(`exit code (${stdout}${stderr})`, code, 0);
 
-        return stdout.trim().split('\n').at(-1);
+        // Decisions in a namespace without an environment keep no inputs.
+        const [, count = '0'] = /^replayed (\d+) records: \1 the same, 0 differ$/m.exec(stdout) ?? [];
+        expectSame(`more than 40 records are the same (${stdout})`, Number(count) > 40, true);
+        return `${count} records`;
       },
     );
   } finally {
