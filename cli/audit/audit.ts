@@ -81,7 +81,7 @@ export const audit: Verb = {
     state: {
       value: 'DIR',
       needs: ['record'],
-      help: 'folder of the ledger (default: that of the Project, or .countersign)',
+      help: 'folder of the ledger (default: the ledger of the Project, or .countersign)',
     },
   },
   run,

@@ -42,7 +42,7 @@ export const REGISTRATION_FLAGS: Flags = {
     value: 'NAME',
     multiple: true,
     needs: CONFIGURING,
-    help: 'further namespace that is never sent to the webhook, such as that of the pod network or of its database',
+    help: 'further namespace that is never sent to the webhook, for example where the pod network or the database runs',
   },
   'judge-kind': {
     value: 'KIND[.GROUP]',

@@ -230,7 +230,8 @@ const ALWAYS: Readonly<Record<string, string>> = {
   check:
     'file exclude explain-files fix no-cache schema crds against policy strict-errors env project parameters format all group fail-on record key',
   'verify record': 'namespace trust manifests env cluster at project policy-digest format',
-  audit: 'all-roles env project namespaces kubeconfig context cluster without policy format all group fail-on',
+  audit:
+    'all-roles env project namespaces kubeconfig context cluster without policy format all group fail-on',
   doctor: 'project cluster kubeconfig context configuration no-cluster days format fail-on',
   replay: 'from state policy instead format project trust partial',
   'inputs prune': 'project state dry-run',

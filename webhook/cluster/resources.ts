@@ -14,7 +14,7 @@ export interface Resource extends Judged {
   readonly isNamespaced: boolean;
 }
 
-/** @throws {WebhookError} CLUSTER_RESOURCE if a name is not that of a resource which an audit judges */
+/** @throws {WebhookError} CLUSTER_RESOURCE if an audit judges no resource with one of the names */
 export function refuseUnknownResources(names: readonly string[]): void {
   const known = JUDGED.map(({ resource }) => resource);
   const unknown = names.find((name) => !known.includes(name));

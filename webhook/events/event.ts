@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ApiRequest, ClusterApi } from '../cluster/index.ts';
 
-/** The object of an event. `kubectl describe` shows the event only if `uid` is that of the object. */
+/** The object of an event. `kubectl describe` shows the event only if `uid` matches the object. */
 export interface Regarding {
   readonly apiVersion: string;
   readonly kind: string;

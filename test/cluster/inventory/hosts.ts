@@ -96,7 +96,13 @@ export async function audits({ admin, directory, tally }: AuditScene, replica: R
     return undefined;
   });
   await tally.check('a replay says that decisions with the inventory cannot be repeated', async () => {
-    const { stdout, stderr } = await countersign('replay', '--from', '2020-01-01', '--state', replica.settings.state);
+    const { stdout, stderr } = await countersign(
+      'replay',
+      '--from',
+      '2020-01-01',
+      '--state',
+      replica.settings.state,
+    );
     expectParts('output', `${stdout}${stderr}`, ['it cannot be repeated: inventory']);
     return undefined;
   });
