@@ -306,6 +306,12 @@ describe('a record', () => {
     ]);
   });
 
+  it('states the age and the size of the inventory', () => {
+    const inventory = { ageSeconds: 3, objects: 20 };
+    const statement = statementOf({ ...judge(pod(), 'alice', {}), inventory }, { version: '1', opa: '1' });
+    expect(readDecision(Buffer.from(statement)).inventory).toEqual(inventory);
+  });
+
   it('says nothing of a denial that failOn would turn into a warning anyway', () => {
     const { decision } = judge(pod(), 'alice', {}, { enforcement: { '*': 'warn' }, failOn: 'critical' });
     expect(decision.findings.map(({ wouldDeny }) => wouldDeny)).toEqual([undefined]);

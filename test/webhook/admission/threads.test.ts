@@ -120,6 +120,7 @@ describe('judging threads', () => {
       },
       verdict: 'allow',
       decision: { id: ID, findings: 0 },
+      judging: { startMs: expect.any(Number), endMs: expect.any(Number) },
     });
     expect(answer).toEqual({
       allowed: true,
