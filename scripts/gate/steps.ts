@@ -32,8 +32,8 @@ export const CORE: readonly Step[] = [
   { name: 'third-party notices are complete', command: npm('notices', '--', '--check') },
 ];
 
-/** The files that build and start third-party Go programs for the suites. */
-const BUILDS = ['test/cluster/go.ts', 'test/cluster/process.ts'];
+/** The file that builds third-party Go programs for the suites. The cluster suites test the one that starts them. */
+const BUILDS = ['test/cluster/go.ts'];
 
 const CLUSTER = ['webhook', 'test/cluster'];
 
