@@ -139,7 +139,7 @@ describe('a failure of monitoring', () => {
 });
 
 describe('the expiry of the CA', () => {
-  it('is that of the CA that signed the certificate, among several', async () => {
+  it('comes from the CA that signed the certificate, among several', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'countersign-expiry-'));
     const other = await ensureCertificate({ directory, names: [], now: new Date(0) });
     rmSync(directory, { recursive: true });
