@@ -8,6 +8,7 @@ import type { RegoVersion } from '../policy/sources.ts';
 import { canonicalBytes } from '../record/canonical.ts';
 import type { RegoLimits } from '../rego/limits.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
+import type { ProjectDelivery } from './delivery.ts';
 import { type Exemption, exemptionFaults } from './exemptions.ts';
 import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
@@ -38,7 +39,7 @@ export type {
 } from './sections.ts';
 
 /** The file `countersign.yaml`. Paths in it are relative to its own folder. */
-export interface Project {
+export interface Project extends ProjectDelivery {
   readonly environments: readonly Environment[];
   readonly unmapped: 'deny' | 'warn' | 'allow';
   readonly exemptions?: readonly Exemption[];

@@ -2,6 +2,7 @@
 // Types for sections of the Project.
 import type { Enforce, Enforcements } from '../decide/enforcement.ts';
 import type { Severity } from '../decide/finding.ts';
+import type { EnvironmentDelivery } from './delivery.ts';
 import type { ApprovalRule, BreakGlassRule } from './people.ts';
 
 /** Which attestations are fetched. They must be signed by a signer that is trusted for `provenance` in this environment. */
@@ -137,7 +138,7 @@ export interface InventorySettings {
 }
 
 /** A deployment target and its requirements. */
-export interface Environment {
+export interface Environment extends EnvironmentDelivery {
   readonly name: string;
   readonly tier: 'production' | 'staging' | 'testing' | 'development' | 'other';
   /** The cluster of its namespaces. Absent: any cluster. */

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** The steps of the check for a deliverer, in their order. A finding has the rule `delivery.<step>`. */
+export type Step = 'candidates' | 'record' | 'content' | 'secret' | 'images' | 'delete';
+
+/** Why a record does not count. Each message is a whole clause, such as `it is for cluster "eu-1"`. */
+export interface Refusal {
+  readonly message: string;
+  readonly remedy?: string;
+}
+
+/** An object of a change bundle. Its digest has been compared with the listing. */
+export interface ApprovedObject {
+  /** SHA-256 (hex), as in `set.txt`. */
+  readonly digest: string;
+  /** The normal form as JSON. In a Secret, `data` and `stringData` are lists of key names. */
+  readonly json: Uint8Array;
+}
+
+/** A change bundle after verification, as plain values. Times are RFC 3339 in UTC. */
+export interface ApprovedSet {
+  /** SHA-256 (hex) of the listing. Several records can be about the same set. */
+  readonly digest: string;
+  /** SHA-256 (hex) of the record's statement. */
+  readonly record: string;
+  /** The id of the decision. */
+  readonly id: string;
+  readonly environment: string;
+  readonly time: string;
+  readonly startBy?: string;
+  /** `scope.application` of the record. Sets of different applications never replace each other as a whole. */
+  readonly application?: string;
+  /** The commit or chart version that the set was made from, as the record states it. */
+  readonly revision?: string;
+  /** The patterns of `scope.namespaces`. Absent: any namespace of the environment. */
+  readonly namespaces?: readonly string[];
+  readonly objects: ReadonlyMap<string, ApprovedObject>;
+  readonly deletes: ReadonlySet<string>;
+  /** The references of the record's images. */
+  readonly images: ReadonlySet<string>;
+  /** The people whose approvals counted. */
+  readonly approvers: readonly string[];
+  /** Set if the record never counts here: signature, ledger, verdict, scope, or objects that do not match. Nothing else in the set is proved then. */
+  readonly refusal?: Refusal;
+  /** Set if the set may not be applied for the first time: another Project or other policies, missing approvals, an ended key. */
+  readonly startRefusal?: Refusal;
+  /** Set if somebody has revoked the record, or an approval, waiver or break-glass that it needs. */
+  readonly revoked?: Refusal;
+}
+
+/** A verified statement of people about the sets of an environment. `id` is SHA-256 (hex) of the statement. */
+export type Order = { readonly id: string; readonly environment: string; readonly time: string } & (
+  | {
+      /** Allows the return to a set that was effective before, from `time` until `until`. */
+      readonly kind: 'rollback';
+      readonly set: string;
+      readonly until: string;
+      readonly person: string;
+    }
+  | {
+      /** Makes sets effective in a rebuilt cluster, or after the ledger was lost. The quorum is complete. */
+      readonly kind: 'reinstate';
+      readonly sets: readonly string[];
+      /** The uid of the cluster's namespace kube-system. */
+      readonly clusterUid: string;
+      readonly until: string;
+      readonly people: readonly string[];
+    }
+);
+
+/** Everything that the record sources hold for the protected environments of one server. */
+export interface Approvals {
+  readonly sets: readonly ApprovedSet[];
+  readonly orders: readonly Order[];
+}
