@@ -6,7 +6,7 @@ import type { DecisionPredicate, Relation } from '../record/predicate.ts';
 export interface Delivery {
   /** Never empty: an allow has a finding `skip` that gives its reason. */
   readonly findings: readonly Omit<Finding, 'object'>[];
-  readonly actor: NonNullable<DecisionPredicate['actor']>;
+  readonly actor?: NonNullable<DecisionPredicate['actor']>;
   /** SHA-256 (hex) of the statement of the record that approves the change. */
   readonly approval?: string;
   /** Set if this admission ends another record, or returns to an earlier one. */

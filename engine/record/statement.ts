@@ -177,11 +177,13 @@ function predicateOf(
   { engine, kept }: RecordContext,
   { most, version }: { readonly most: number; readonly version: Version },
 ): unknown {
-  const { decision, requester, revokes } = judgement;
+  const { decision, requester, delivery } = judgement;
   const { projectDigest, trustDigest, environment } = decision;
   const { evidence, omittedEvidence } = evidenceOf(judgement.proved ?? {}, most);
   const { findings, omittedFindings } = findingPart(decision.findings, most);
   return {
+    actor: actorPart(judgement),
+    approval: delivery?.approval === undefined ? undefined : sha256(delivery.approval),
     approvalRule: approvalOf(judgement),
     basis: decision.basis ?? 'policy',
     contextDigest: sha256(decision.contextDigest),
@@ -207,7 +209,7 @@ function predicateOf(
     passed: decision.passed,
     phase: decision.phase,
     policies: decision.policies.map(policyPart),
-    previous: revokes === undefined ? undefined : { digest: sha256(revokes), relation: 'revokes' },
+    previous: previousPart(judgement),
     projectDigest: projectDigest === undefined ? undefined : sha256(projectDigest),
     request: requester && requestPart(requester),
     requester: requesterOf(judgement),
@@ -234,6 +236,20 @@ function textOf({ decision }: Judgement, predicate: unknown, type: string): stri
   });
   // The codes of rules are the only keys that are not named here. A judge lists them in order.
   return isAscending(Object.keys(decision.passed)) ? text : canonicalText(parseJson(text));
+}
+
+/** The actor of an admission, with its members in canonical order. */
+function actorPart({ delivery, decision }: Judgement): unknown {
+  if (delivery?.actor === undefined) return undefined;
+  const actor = { ...delivery.actor, ...(decision.basis === 'break-glass' && { class: 'break-glass' }) };
+  return parseJson(canonicalText(actor));
+}
+
+/** The record that this one revokes, replaces or returns to. A denied admission changes nothing, so it has none. */
+function previousPart({ revokes, delivery, decision }: Judgement): unknown {
+  if (revokes !== undefined) return { digest: sha256(revokes), relation: 'revokes' };
+  const previous = decision.verdict === 'allow' ? delivery?.previous : undefined;
+  return previous && { digest: sha256(previous.digest), relation: previous.relation };
 }
 
 function keptPart(kept: Kept | undefined): unknown {

@@ -7,6 +7,7 @@ import { parseJson } from '../../attest/parse.ts';
 import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
 import type { Finding, Severity } from '../decide/finding.ts';
+import type { Delivery } from '../delivery/outcome.ts';
 import { EngineError } from '../error.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
 import { type FileType, fileContent } from '../manifest/index.ts';
@@ -94,6 +95,8 @@ interface Written {
   readonly controllers?: 'known';
   readonly placement?: Placement;
   readonly lineage?: Lineage;
+  /** The result of the comparison with approved sets. A replay does not compare again. */
+  readonly delivery?: Delivery;
   readonly bench: KeptRules;
 }
 
@@ -122,6 +125,7 @@ export function keep({ change, rules, decision, unmapped }: Judged): Kept {
     ...(phase === 'check' ? {} : { controllers: 'known' }),
     ...(placement === undefined ? {} : { placement }),
     ...(lineage === undefined ? {} : { lineage }),
+    ...(change.delivery === undefined ? {} : { delivery: change.delivery }),
     bench: keptRules(rules, { unmapped, standing: standingAt(rules, decision) }),
   };
   // `Buffer.from` may return a slice of Node's shared pool, and the whole pool would then be sent to another thread.
@@ -232,6 +236,7 @@ export function readKept(bytes: Uint8Array): KeptInput {
       sources: [],
       ...(placement === undefined ? {} : { placement }),
       ...(lineage === undefined ? {} : { lineage }),
+      ...(value.delivery === undefined ? {} : { delivery: value.delivery }),
       ...(namespace === undefined ? {} : { namespace }),
       ...(requester === undefined ? {} : { requester }),
       ...(oidc === undefined ? {} : { oidc }),

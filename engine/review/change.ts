@@ -2,6 +2,7 @@
 import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
 import type { Enforcement } from '../decide/enforcement.ts';
+import type { Delivery } from '../delivery/outcome.ts';
 import type { InventoryUsed } from '../inventory/inventory.ts';
 import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.ts';
 import type { ApprovalCount, ChangeOrigin } from '../people/approval.ts';
@@ -32,6 +33,8 @@ export interface Change {
   readonly placement?: Placement;
   /** For an object that a controller of Kubernetes creates: its owner and its predecessor. */
   readonly lineage?: Lineage;
+  /** At admission: whether the change is what a record approved. Absent if the environment neither requires nor expects a record. */
+  readonly delivery?: Delivery;
   /** The requester and the authors of a checked set. At admission, `requester` has the requester. */
   readonly asked?: ChangeOrigin;
   /** The verified attestations of the images. Absent if the environment does not look for attestations. */
@@ -73,6 +76,7 @@ export interface Judgement {
   readonly enforce?: Enforcement;
   /** The objects of the cluster that prove that inherited findings are older than the request. Absent if there are none. */
   readonly existing?: readonly RecordedProof[];
+  readonly delivery?: Delivery;
   /** The inventory that policies were evaluated with. Absent if none of them reads it. */
   readonly inventory?: InventoryUsed;
   /** The verified attestations and tokens, which the record lists. */

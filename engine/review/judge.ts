@@ -173,6 +173,7 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
     ...(requester && { requester }),
     proved: change,
     ...(asked && { asked }),
+    ...(change.delivery && { delivery: change.delivery }),
     ...(stand.approvalRule && { approvalRule: stand.approvalRule }),
     ...boundsOf(rules.environment, decision, { time, endsAt }),
     ...(hasEnforcement && marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),

@@ -36,6 +36,22 @@ export interface ReviewedObject extends Reviewed {
 
 /** Judges one object of a change. */
 export function reviewObject(document: Document, about: ObjectFrame): ReviewedObject {
+  const { delivery } = about.change;
+  if (delivery === undefined) return reviewByRules(document, about);
+  const reviewed = delivery.skipsRules ? reviewByLocks(document, about) : reviewByRules(document, about);
+  const object = objectOf(document);
+  return {
+    ...reviewed,
+    findings: [...delivery.findings.map((finding) => ({ ...finding, object })), ...reviewed.findings],
+    ran: [...reviewed.ran, ...new Set(delivery.findings.map(({ rule }) => rule))],
+  };
+}
+
+/** Judges an object without the policies. Release locks and the bounds of the environment still hold. */
+const reviewByLocks = (document: Document, about: ObjectFrame): ReviewedObject =>
+  reviewByRules(document, { ...about, rules: { ...about.rules, policies: [] } });
+
+function reviewByRules(document: Document, about: ObjectFrame): ReviewedObject {
   const { rules, change, frame, time } = about;
   const own = rules.isJudgedAsBefore === true ? undefined : ownWriteFinding(change, document);
   if (own !== undefined) return { findings: [own], inputs: [], ran: [own.rule], proofs: [] };

@@ -11,6 +11,15 @@ import { parseReview } from './review.ts';
 /** Verified claims about the images of an admission, and the digest of the trust settings that they were verified against. */
 export type ProvedFacts = Pick<JudgingFacts, 'claims' | 'trustDigest'>;
 
+/** The comparison of one admission with the approved sets. */
+export interface Delivered {
+  readonly delivery: NonNullable<JudgingFacts['delivery']>;
+  /** Set for a write that follows from an admitted object. Its answer does not wait for the ledger. */
+  readonly isDerived?: true;
+  /** Notes that the change was allowed. Resolves when all replicas can know it. A rejection refuses the request. */
+  readonly onAllowed?: () => Promise<void>;
+}
+
 /** The functions that answer an admission. */
 export interface Admission {
   /** Judges a body (see `judgeBody`) when a thread is free, unless `isWanted` returns false by then. */
@@ -21,6 +30,10 @@ export interface Admission {
   readonly place?: (body: Buffer) => Promise<Placement | undefined>;
   /** Reads the owner of an object that a controller creates. Resolves with undefined if there is none, and the first judgement stands. */
   readonly lineage?: (review: Reviewed, type: string) => Promise<Lineage | undefined>;
+  /** Compares a body with the approved sets. Resolves with undefined if its environment has no use for that. */
+  readonly deliver?: (body: Buffer, placement?: Placement) => Promise<Delivered | undefined>;
+  /** Takes a statement for the ledger without waiting for it. Absent: every record is awaited. */
+  readonly recordLater?: (statement: string, kept: Judged['kept']) => void;
   /** Signs a statement, appends it to the ledger and stores the evaluated input. Resolves when all of it is durable. */
   readonly record: (statement: string, kept: Judged['kept']) => Promise<{ readonly recordId: string }>;
   /** The time of a Decision. */
@@ -60,7 +73,7 @@ export interface Outcome {
 
 /**
  * Handles one admission: judges it, signs and appends its record, then answers. An allow is sent only after its record is durable. A dry
- * run is judged in the same way but leaves no record. Every failure refuses the request.
+ * run is judged in the same way but leaves no record. Every failure refuses the request. Only the record of a derived write follows later.
  * Rejects with {WebhookError} REQUEST_* if the body is not an AdmissionReview, since the answer then has no uid
  * @param late whether the caller has stopped waiting; a late judgement is not recorded, because nobody will act on it
  * @param ahead a reader's judgement by the current policies; it counts only if no facts had to be fetched
@@ -83,7 +96,7 @@ export async function answerBody(
   const isWanted = (): boolean => !late();
   try {
     if (late()) throw tooLate();
-    const known = await knownAbout(body, admission);
+    const { known, delivered } = await knownAbout(body, admission);
     ended('prepare');
     const facts = { time: admission.now(), id: admission.newId(), ...known };
     judged = (known === undefined ? ahead : undefined) ?? (await admission.judge(body, facts, isWanted));
@@ -98,14 +111,28 @@ export async function answerBody(
     }
     if (late()) throw tooLate();
     const { statement, kept } = judged;
-    if (statement === undefined) return { ...decided(judged), phases, judging };
-    const { recordId } = await admission.record(statement, kept);
-    ended('record');
+    const recordId =
+      statement === undefined ? undefined : await record(statement, kept, admission, delivered);
+    if (judged.answer.allowed) await delivered?.onAllowed?.();
+    if (recordId !== undefined) ended('record');
     return { ...decided(judged, recordId), phases, judging };
   } catch (error) {
     if (isRequestError(error)) throw error;
     return { ...failed(error, judged?.review ?? parseReview(body)), phases, judging };
   }
+}
+
+/** Records a statement and returns its id. The record of a derived write has no id yet. */
+async function record(
+  statement: string,
+  kept: Judged['kept'],
+  admission: Admission,
+  delivered: Delivered | undefined,
+): Promise<string | undefined> {
+  if (delivered?.isDerived !== true || admission.recordLater === undefined)
+    return (await admission.record(statement, kept)).recordId;
+  admission.recordLater(statement, kept);
+  return undefined;
 }
 
 /** If the owner cannot be read, a denial would blame a rule for a failure of the cluster. An allow did not need the owner, so it stands. */
@@ -116,14 +143,16 @@ const unlessAllowed =
     return undefined;
   };
 
-/** The facts that must be fetched before a body is judged. Undefined if it needs none. */
+/** The facts that must be fetched before a body is judged. `known` is undefined if it needs none. */
 async function knownAbout(
   body: Buffer,
-  { place, claims }: Admission,
-): Promise<Partial<JudgingFacts> | undefined> {
+  { place, claims, deliver }: Admission,
+): Promise<{ readonly known: Partial<JudgingFacts> | undefined; readonly delivered: Delivered | undefined }> {
   const placement = await place?.(body);
   const proved = await claims?.(body, placement);
-  return placement === undefined ? proved : { ...proved, placement };
+  const delivered = await deliver?.(body, placement);
+  const placed = placement === undefined ? proved : { ...proved, placement };
+  return { known: delivered === undefined ? placed : { ...placed, delivery: delivered.delivery }, delivered };
 }
 
 /** The outcome of a Decision. */

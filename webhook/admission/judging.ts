@@ -20,6 +20,8 @@ export interface JudgingFacts {
   readonly placement?: Placement;
   /** The stored owner and predecessor of an object that a controller creates. */
   readonly lineage?: Lineage;
+  /** Whether the change is what a record approved. */
+  readonly delivery?: NonNullable<Change['delivery']>;
 }
 
 /** A review without the change to judge. */
