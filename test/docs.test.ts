@@ -4,6 +4,7 @@
 //                                          (those of README.md one after the other in the same folder)
 //   <!-- run: exit 0 in examples/shop -->  the same, in that folder below it
 //   <!-- run: exit 0 after docs/records.md 1 --> the same, in the folder where that page's first sh block was run before
+//   <!-- cluster: NAME exit 0 1 -->        the cluster suite runs it (test/cluster/script.ts)
 // or stands in NOT_RUN with the reason. A text block that begins with "$ " is a transcript: what the command prints, exactly.
 // A rego block after <!-- file: PATH --> shows that file, exactly.
 
@@ -78,7 +79,9 @@ function blocksOf(file: string, language: string): readonly Block[] {
 /** The commands of all pages take a minute, so only `npm run test:docs` runs them. */
 const itRuns = process.env['DOCS'] === 'all' ? it : it.skip;
 
-const SHELL = FILES.flatMap((file) => blocksOf(file, 'sh'));
+const SHELL = FILES.flatMap((file) => blocksOf(file, 'sh')).filter(
+  ({ marker }) => !marker.startsWith('<!-- cluster: '),
+);
 const reasonOf = ({ file, text }: Block): string | undefined =>
   Object.entries(NOT_RUN).find(([key]) => `${file}: ${text}`.startsWith(key))?.[1];
 
