@@ -175,6 +175,13 @@ async function approveStatement(path: string, context: SigningContext): Promise<
       `${JSON.stringify(path)} is ${target.kind === 'approval' ? 'an approval' : 'a revocation'}`,
       'approve the objects or the statement that it refers to',
     );
+  if (target.kind === 'set-revocation' || target.kind === 'rollback' || target.kind === 'reinstatement')
+    throw new UsageError(
+      `a ${target.kind} takes no approval`,
+      target.kind === 'reinstatement'
+        ? `sign it too: countersign reinstate ${path}`
+        : 'one signature is enough',
+    );
   const role = ROLES[target.kind];
   const idle = [...IDLE, ...(role === 'waiver' ? [] : ['expires'])].find((flag) => args.has(flag));
   if (idle !== undefined)

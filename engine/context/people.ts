@@ -68,6 +68,9 @@ export interface BreakGlassRule {
   readonly reviewWithinHours?: number;
 }
 
+/** How many different people must sign a reinstatement if `reinstate` names no quorum. */
+export const DEFAULT_REINSTATE_QUORUM = 2;
+
 /** Who may approve waivers, and how long a waiver may last. */
 export interface WaiverRule {
   readonly from: readonly string[];
@@ -94,6 +97,7 @@ export interface PeopleParts {
   readonly environments?: readonly {
     readonly approvals?: readonly ApprovalRule[];
     readonly breakGlass?: BreakGlassRule;
+    readonly reinstate?: { readonly from: readonly string[]; readonly quorum?: number };
   }[];
 }
 
@@ -123,7 +127,7 @@ const OWN_ROLES: ReadonlySet<string> = new Set(['waiver', 'review', 'lock']);
  */
 export function peopleFaults(stated: PeopleParts): readonly { message: string; pointer: string }[] {
   const { people = [], waivers, environments = [] } = stated;
-  const rules = environments.flatMap(({ approvals = [], breakGlass }, index) => [
+  const rules = environments.flatMap(({ approvals = [], breakGlass, reinstate }, index) => [
     ...approvals.map((rule, at) => ({ ...rule, pointer: `/environments/${index}/approvals/${at}` })),
     ...(breakGlass === undefined
       ? []
@@ -132,6 +136,15 @@ export function peopleFaults(stated: PeopleParts): readonly { message: string; p
             from: breakGlass.from,
             count: breakGlass.quorum ?? 1,
             pointer: `/environments/${index}/breakGlass`,
+          },
+        ]),
+    ...(reinstate === undefined
+      ? []
+      : [
+          {
+            from: reinstate.from,
+            count: reinstate.quorum ?? DEFAULT_REINSTATE_QUORUM,
+            pointer: `/environments/${index}/reinstate`,
           },
         ]),
   ]);

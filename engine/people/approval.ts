@@ -173,7 +173,10 @@ function rulesFor(
  * Chooses approvals so that as many required places as possible are filled and each person fills only one. A person with two roles
  * gets the role that the other people leave open (bipartite matching with augmenting paths).
  */
-function choose(able: readonly Approval[], rules: readonly ApprovalRule[]): readonly Approval[] {
+export function choose<T extends Pick<Approval, 'person' | 'role'>>(
+  able: readonly T[],
+  rules: readonly ApprovalRule[],
+): readonly T[] {
   const places = rules.flatMap(({ role, count }) => Array.from({ length: count }, () => role));
   const people = [...new Set(able.map(({ person }) => person))];
   const holder = new Map<number, string>();

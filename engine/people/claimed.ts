@@ -16,7 +16,7 @@ export interface Claimed {
 }
 
 /** Kinds of statements that restrict. If such a statement is lost, more is allowed. */
-export const HOLDING: ReadonlySet<StatementKind> = new Set(['release-lock', 'revocation']);
+export const HOLDING: ReadonlySet<StatementKind> = new Set(['release-lock', 'revocation', 'set-revocation']);
 /** Roles of approvals that approve another statement instead of a set of objects. */
 const ROLE_USES: Readonly<Record<string, KeyUse>> = {
   waiver: 'waiver',
@@ -28,7 +28,20 @@ const KIND_USES = {
   waiver: 'waiver',
   'break-glass': 'break-glass',
   'release-lock': 'lock',
+  'set-revocation': 'approval',
+  rollback: 'approval',
+  reinstatement: 'approval',
 } as const satisfies Record<Exclude<StatementKind, 'revocation'>, KeyUse>;
+
+/** The uses that may revoke a set or roll back to one. Neither lets new content in, so approvers, people on call and pipelines all may. */
+export const OPERATING_USES: readonly KeyUse[] = ['approval', 'break-glass', 'record'];
+
+/** The uses that allow a key to sign this statement, with the regular one first. */
+export const usesToSign = (
+  kind: Exclude<StatementKind, 'revocation'>,
+  predicate: unknown,
+): readonly KeyUse[] =>
+  kind === 'set-revocation' || kind === 'rollback' ? OPERATING_USES : [useOf(kind, predicate)];
 
 /** The use that a key must be trusted for to sign this statement. */
 export function useOf(kind: Exclude<StatementKind, 'revocation'>, predicate: unknown): KeyUse {
@@ -63,6 +76,7 @@ export function usesToRevoke(
 ): readonly KeyUse[] {
   const revoked = kindOf(String(at(predicate, 'statementType')));
   if (revoked === undefined || revoked === 'revocation' || HOLDING.has(revoked)) return [];
+  if (revoked === 'rollback') return OPERATING_USES;
   const use = uses?.get(String(subject));
   if (use !== undefined) return [...new Set(revoked === 'approval' ? [use, 'approval' as const] : [use])];
   return revoked === 'approval' ? ['approval', ...Object.values(ROLE_USES)] : [KIND_USES[revoked]];

@@ -62,7 +62,7 @@ export function gather(files: readonly StatementFile[], frame: GatherFrame): Gat
   const { knownUntil } = frame;
   const signed = [...known.values()].filter(
     (one) =>
-      one.kind !== 'revocation' ||
+      (one.kind !== 'revocation' && one.kind !== 'set-revocation') ||
       knownUntil === undefined ||
       new Date(one.statement.predicate.time) <= knownUntil,
   );

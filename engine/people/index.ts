@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The statements that people sign: approvals, waivers, revocations, break-glass and release locks. `statement` writes and reads them by
+// The statements that people sign: approvals, waivers, revocations, break-glass, release locks, rollbacks and reinstatements.
+// `statement` writes and reads them by
 // their published schemas. `claimed` reads a file without verifying it, and `signed` verifies it. `gather` finds the statements that are in
 // force in an environment. These files load only if a Project has people. Every judgement uses `standing`, which works on plain values
 // with `waiver`, `approval`, `break_glass` and `lock`.
@@ -9,7 +10,9 @@ export { usesOf } from './claimed.ts';
 export { type Gathered, gather } from './gather.ts';
 export { authorsOf, type Imported, sourceOf } from './imported.ts';
 export { imageName, type LockEntry, lockFindings, type ReleaseLock } from './lock.ts';
+export { lackingFor, ordersIn, REINSTATE_MOST_MS, reinstateRules, signersOf } from './orders.ts';
 export { type Review, reviewsOf } from './reviews.ts';
+export { type RevokedSet, revocationOf, revokedSets } from './revoked_sets.ts';
 export {
   type FileProof,
   isSigned,

@@ -4,7 +4,7 @@ import type { KeyUse, Trust } from '../../attest/trust/index.ts';
 import { verifyEnvelope } from '../../attest/verify/envelope.ts';
 import { type Person, personOfIdentity, personOfKey } from '../context/people.ts';
 import { EngineError } from '../error.ts';
-import { type Claimed, claimedBy, HOLDING, useOf, usesToRevoke } from './claimed.ts';
+import { type Claimed, claimedBy, HOLDING, useOf, usesToRevoke, usesToSign } from './claimed.ts';
 import { type Imported, sourceOf } from './imported.ts';
 import { readStatementOf, type Statement, type StatementKind, statementId, typeOf } from './statement.ts';
 
@@ -46,7 +46,8 @@ export type Signed = { readonly [K in StatementKind]: SignedOf<K> }[StatementKin
 
 /**
  * Returns a function that says whether a statement was revoked. Revoking an approval also revokes earlier approvals of the same objects by
- * the same person, because the person would still count through the other one. An approval that is signed later is valid.
+ * the same person, because the person would still count through the other one. Revoking a set revokes all its earlier
+ * approvals. An approval that is signed later is valid.
  */
 export function revocationsOf(all: readonly Signed[]): (one: Signed) => boolean {
   const [revoked, withdrawn] = [revokedAt(all, false), revokedAt(all, true)];
@@ -60,9 +61,15 @@ export function revocationsOf(all: readonly Signed[]): (one: Signed) => boolean 
     const { subject, predicate } = one.statement;
     const by = { person: one.person, digest: subject[0]?.digest.sha256 ?? '' };
     if (predicate.imported !== undefined) return isTakenBack(predicate.imported, by);
-    const time = last.get(`${by.digest} ${by.person}`);
-    return time !== undefined && Date.parse(predicate.time) <= time;
+    const times = [last.get(`${by.digest} ${by.person}`), last.get(by.digest)];
+    return times.some((time) => time !== undefined && Date.parse(predicate.time) <= time);
   };
+}
+
+/** Returns a function that gives the time of the latest revocation of a statement by people, as Unix time in milliseconds. */
+export function revocationTimes(all: readonly Signed[]): (one: Signed) => number | undefined {
+  const revoked = revokedAt(all, false);
+  return (one) => revoked.get(idOf(one));
 }
 
 const idOf = ({ statement, id }: Signed): string => `${statement.predicateType} ${id}`;
@@ -96,18 +103,23 @@ export function takenBackBy(
   const last = takenBackAt(all);
   return (imported, { person, digest }) => {
     const approvedAt = Date.parse(imported.approvedAt ?? '');
-    return [actOf(imported), `${digest} ${person}`].some((act) => {
+    return [actOf(imported), `${digest} ${person}`, digest].some((act) => {
       const time = last.get(act);
       return time !== undefined && !(approvedAt > time);
     });
   };
 }
 
-/** The latest revocation of approvals by people. The key is the act in the forge for imports, else the approved digest and the person. */
+/**
+ * The latest revocation of approvals by people. The key is the act in the forge for imports, else the approved digest and the person.
+ * For a revoked set, the key is its digest alone.
+ */
 function takenBackAt(all: readonly Signed[]): ReadonlyMap<string, number> {
   const revoked = revokedAt(all, false);
   const last = new Map<string, number>();
   for (const one of all) {
+    if (one.kind === 'set-revocation')
+      setLater(last, one.statement.subject[0]?.digest.sha256 ?? '', Date.parse(one.statement.predicate.time));
     const time = revoked.get(idOf(one));
     if (one.kind !== 'approval' || time === undefined) continue;
     const { predicate, subject } = one.statement;
@@ -149,7 +161,7 @@ export function readSigned(file: StatementFile, frame: SignedFrame): Signed | Un
     return { file: name, reason: 'it is not a statement of a known kind and version', isHolding: true };
   const { kind, predicate } = claimed;
   const refused = (reason: string): Unsigned => ({ file: name, reason, isHolding: HOLDING.has(kind) });
-  const uses = kind === 'revocation' ? usesToRevoke(claimed, frame.uses) : [useOf(kind, predicate)];
+  const uses = kind === 'revocation' ? usesToRevoke(claimed, frame.uses) : usesToSign(kind, predicate);
   const [use] = uses;
   if (use === undefined) return refused('it revokes a statement that cannot be revoked');
   const questions = uses.map((one, at) => ({ claimed, use: one, isMain: at === 0 }));
@@ -184,7 +196,8 @@ function signerOf(file: StatementFile, asked: Question, frame: SignedFrame): Sig
   if (file.proof !== undefined) return byProof(file.proof, asked, frame);
   const signer = byKey(file, asked, frame);
   // A key that imports approvals may also revoke them. Waivers and locks are never imported.
-  const isOfImport = kind === 'revocation' && asked.use === 'approval' && asked.isMain;
+  const isOfApproval = kind === 'revocation' && at(predicate, 'statementType') === typeOf('approval');
+  const isOfImport = isOfApproval && asked.use === 'approval' && asked.isMain;
   if (typeof signer !== 'string' || !isOfImport) return signer;
   const imported = importedBy(file, asked.claimed, frame);
   return typeof imported === 'string' ? signer : imported;
@@ -239,6 +252,9 @@ function byKey({ bytes }: StatementFile, { claimed, use }: Question, frame: Sign
   if (!verdict.ok) return verdict.reason;
   const { keyName, statement } = verdict.value;
   const person = personOfKey(frame.people, keyName);
+  // The key of a pipeline signs records and belongs to no person.
+  if (person === undefined && use === 'record')
+    return { person: `key ${JSON.stringify(keyName)}`, how: 'key', statement };
   return person === undefined
     ? `key ${JSON.stringify(keyName)} belongs to no person in the Project`
     : { person: person.name, how: 'key', statement };
@@ -276,6 +292,12 @@ export function signedOf(
       return { ...about, kind, statement: readStatementOf(kind, bytes) };
     case 'break-glass':
       return { ...about, kind, statement: readStatementOf(kind, bytes) };
+    case 'set-revocation':
+      return { ...about, kind, statement: readStatementOf(kind, bytes) };
+    case 'rollback':
+      return { ...about, kind, statement: readStatementOf(kind, bytes) };
+    case 'reinstatement':
+      return { ...about, kind, statement: readStatementOf(kind, bytes) };
     case 'release-lock':
       return { ...about, kind, statement: readStatementOf(kind, bytes) };
   }
@@ -287,5 +309,6 @@ export function signedOf(
  */
 function timeFor(kind: StatementKind, predicate: unknown, now: Date): Date {
   const time = Date.parse(String(at(predicate, 'time')));
-  return kind === 'revocation' && Number.isFinite(time) ? new Date(Math.min(time, now.getTime())) : now;
+  const isRevocation = kind === 'revocation' || kind === 'set-revocation';
+  return isRevocation && Number.isFinite(time) ? new Date(Math.min(time, now.getTime())) : now;
 }

@@ -5,8 +5,11 @@ import { at, isRecord } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import approvalSchema from '../../docs/schemas/approval-v1.json' with { type: 'json' };
 import breakGlassSchema from '../../docs/schemas/break-glass-v1.json' with { type: 'json' };
+import reinstatementSchema from '../../docs/schemas/reinstatement-v1.json' with { type: 'json' };
 import releaseLockSchema from '../../docs/schemas/release-lock-v1.json' with { type: 'json' };
 import revocationSchema from '../../docs/schemas/revocation-v1.json' with { type: 'json' };
+import rollbackSchema from '../../docs/schemas/rollback-v1.json' with { type: 'json' };
+import setRevocationSchema from '../../docs/schemas/set-revocation-v1.json' with { type: 'json' };
 import waiverSchema from '../../docs/schemas/waiver-v1.json' with { type: 'json' };
 import { compileOwnSchema, type SchemaFault } from '../context/schema.ts';
 import { EngineError } from '../error.ts';
@@ -16,7 +19,7 @@ import type { Imported } from './imported.ts';
 import type { LockEntry } from './lock.ts';
 
 /** The kinds of statements that people sign. Each has its own predicate type and published schema (docs/schemas). */
-export type StatementKind = 'approval' | 'waiver' | 'revocation' | 'break-glass' | 'release-lock';
+export type StatementKind = keyof Predicates;
 
 type Digest = { readonly sha256: string };
 
@@ -61,6 +64,26 @@ export interface Predicates {
     readonly previous?: Digest;
     readonly entries: readonly LockEntry[];
   };
+  readonly 'set-revocation': {
+    readonly environment: string;
+    readonly record?: Digest;
+    readonly reason: string;
+    readonly time: string;
+  };
+  readonly rollback: {
+    readonly environment: string;
+    readonly reason?: string;
+    readonly time: string;
+    readonly until: string;
+  };
+  readonly reinstatement: {
+    readonly environment: string;
+    /** The uid of the cluster's namespace kube-system. */
+    readonly clusterUid: string;
+    readonly reason?: string;
+    readonly time: string;
+    readonly until: string;
+  };
 }
 
 /** An in-toto Statement that a person signs. */
@@ -76,6 +99,9 @@ const SCHEMAS = {
   revocation: revocationSchema,
   'break-glass': breakGlassSchema,
   'release-lock': releaseLockSchema,
+  'set-revocation': setRevocationSchema,
+  rollback: rollbackSchema,
+  reinstatement: reinstatementSchema,
 } as const satisfies Record<StatementKind, object>;
 const MAX_BYTES = 256 * 1024;
 const MAX_FAULTS = 5;
@@ -96,6 +122,9 @@ export const STATEMENT_KINDS: readonly StatementKind[] = [
   'revocation',
   'break-glass',
   'release-lock',
+  'set-revocation',
+  'rollback',
+  'reinstatement',
 ];
 
 /** The id of a statement: SHA-256 of its bytes in lower-case hex. It does not depend on who signed the statement. */

@@ -32,8 +32,8 @@ export interface WaiverFrame {
 const DEFAULT_LONGEST_DAYS = { critical: 7, high: 30, medium: 90, low: 180 } as const;
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-/** Rules about required signatures and about environments. A waiver for one of them would be an exception from every rule. */
-const NEVER = /^(?:approval|lock|statement|environment|break-glass)\./;
+/** Rules about required signatures, required records and environments. A waiver for one of them would be an exception from every rule. */
+const NEVER = /^(?:approval|lock|statement|environment|break-glass|delivery)\./;
 
 /** Whether a waiver can exist for this rule. */
 export const isWaivable = (rule: string): boolean => !NEVER.test(rule);

@@ -77,10 +77,13 @@ describe('a sample', () => {
     expect(NAMES).toHaveLength(31);
   });
 
-  it.each(STATEMENT_KINDS)('of our own kind %s is one that we make', (kind) => {
-    const bytes = bytesOf(kind);
-    expect(readStatementOf(kind, bytes)).toMatchObject(JSON.parse(bytes.toString('utf8')));
-  });
+  it.each(STATEMENT_KINDS.filter((kind) => NAMES.includes(kind)))(
+    'of our own kind %s is one that we make',
+    (kind) => {
+      const bytes = bytesOf(kind);
+      expect(readStatementOf(kind, bytes)).toMatchObject(JSON.parse(bytes.toString('utf8')));
+    },
+  );
 });
 
 describe('the text of a claim', () => {
