@@ -1,6 +1,7 @@
 import { isController } from '../cluster/index.ts';
 import { keptByUpdate } from '../decide/existing.ts';
 import { denies, type Finding } from '../decide/finding.ts';
+import { isPromotion } from '../gitops/rollout.ts';
 import type { Document } from '../manifest/index.ts';
 import { oldOf } from './earlier.ts';
 import { afterCreation } from './made.ts';
@@ -36,7 +37,9 @@ function afterUpdate(
   { rules, change, frame, findingsOn, before }: ExistingFrame & { readonly before: Document },
 ): Settled {
   const isByController = isController(change.requester?.username);
-  const isCompared = isByController || rules.existing === 'warn';
+  // A promotion gives the faults of a Rollout more pods and traffic, so it is judged like a new object.
+  const isCompared =
+    (isByController || rules.existing === 'warn') && !isPromotion(before.value, document.value);
   const open = found.filter(
     (one) => isCompared && denies(one) && (isByController || isAboutObject(one, rules)),
   );
