@@ -1,15 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of Kubernetes that write objects, by their exact user names. The API server states the user, and no client can choose it.
+import { API_SERVER, accountOf, SCHEDULER, usersOf } from './users.ts';
 
-/** The user of all controllers if the controller manager runs without `--use-service-account-credentials`. */
-export const CONTROLLER_MANAGER = 'system:kube-controller-manager';
-const API_SERVER = 'system:apiserver';
-
-const accountOf = (controller: string): string => `system:serviceaccount:kube-system:${controller}`;
-const usersOf = (...controllers: string[]): readonly string[] => [
-  ...controllers.map(accountOf),
-  CONTROLLER_MANAGER,
-];
+export { CONTROLLER_MANAGER } from './users.ts';
 
 /** Something that Kubernetes must write for a cluster to work. A request must fit every member that is present. */
 export interface OwnWrite {
@@ -163,7 +156,7 @@ const CONTROLLERS: ReadonlySet<string> = new Set([
     'expand-controller',
   ].map(accountOf),
   ...['service-controller', 'resource-claim-controller', 'node-controller'].map(accountOf),
-  'system:kube-scheduler',
+  SCHEDULER,
 ]);
 
 /** Whether a user is a controller of Kubernetes that updates the objects of people, for example to scale a ReplicaSet or bind a volume. */

@@ -8,6 +8,7 @@ import type { RegoVersion } from '../policy/sources.ts';
 import { canonicalBytes } from '../record/canonical.ts';
 import type { RegoLimits } from '../rego/limits.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
+import { actorFaults } from './actors.ts';
 import type { ProjectDelivery } from './delivery.ts';
 import { type Exemption, exemptionFaults } from './exemptions.ts';
 import { inventoryFaults } from './inventory.ts';
@@ -156,6 +157,7 @@ function refuseMalformed(stated: Stated, source: Source, document: Document): vo
     ...exemptionFaults(stated),
     ...selectorFaults(stated),
     ...inventoryFaults(stated),
+    ...actorFaults(stated),
   ].map(({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }));
   if (problems.length > 0)
     throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, { problems });

@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto';
 import { at, isRecord } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import type { RecordedActor } from '../actor/recorded.ts';
 import { faultsBy, type SchemaFault } from '../context/schema.ts';
 import type { Operation, Phase, Verdict } from '../decide/decision.ts';
 import type { Enforcement } from '../decide/enforcement.ts';
@@ -183,12 +184,7 @@ export interface DecisionPredicate {
   /** In the record of an admission: the record that allowed it, by the digest of its statement. */
   readonly approval?: Sha256;
   /** In the record of an admission: who acted through the requester. */
-  readonly actor?: {
-    readonly class: 'deliverer' | 'controller' | 'operator' | 'break-glass';
-    readonly id: string;
-    readonly owner?: string;
-    readonly trust: Trust;
-  };
+  readonly actor?: RecordedActor;
   readonly coverageGap?: { readonly from: string; readonly to: string };
   readonly previous?: { readonly digest: Sha256; readonly relation: Relation };
 }

@@ -239,9 +239,10 @@ function textOf({ decision }: Judgement, predicate: unknown, type: string): stri
 }
 
 /** The actor of an admission, with its members in canonical order. */
-function actorPart({ delivery, decision }: Judgement): unknown {
-  if (delivery?.actor === undefined) return undefined;
-  const actor = { ...delivery.actor, ...(decision.basis === 'break-glass' && { class: 'break-glass' }) };
+function actorPart({ delivery, decision, actor: sender }: Judgement): unknown {
+  const found = delivery?.actor ?? sender;
+  if (found === undefined) return undefined;
+  const actor = { ...found, ...(decision.basis === 'break-glass' && { class: 'break-glass' }) };
   return parseJson(canonicalText(actor));
 }
 

@@ -4,6 +4,7 @@
 import { hash } from 'node:crypto';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import type { Actor } from '../actor/index.ts';
 import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
 import type { Finding, Severity } from '../decide/finding.ts';
@@ -27,7 +28,7 @@ const API_VERSION = 'countersign.dev/v1alpha1';
 
 /** The rules and settings of a judgement, without its policies. The record lists the policies. */
 export interface KeptRules
-  extends Pick<EnvironmentRules, 'enforcement' | 'existing' | 'exemptions' | 'isJudgedAsBefore'> {
+  extends Pick<EnvironmentRules, 'enforcement' | 'existing' | 'exemptions' | 'isJudgedAsBefore' | 'actors'> {
   readonly environment?: JudgedEnvironment;
   /** The severity from which denials blocked. Absent if all of them did, as in inputs of earlier versions. */
   readonly failOn?: Severity;
@@ -76,6 +77,8 @@ interface Written {
   readonly operation: Operation;
   readonly namespace?: string;
   readonly requester?: Requester;
+  /** Absent in inputs of earlier versions, whose rules saw no actor. */
+  readonly actor?: Actor;
   readonly request?: string;
   readonly oldObject?: string;
   /** The verified facts from the requester's id tokens, never a token itself. */
@@ -114,6 +117,7 @@ export function keep({ change, rules, decision, unmapped }: Judged): Kept {
     operation,
     ...(namespace === undefined ? {} : { namespace }),
     ...(requester === undefined ? {} : { requester }),
+    ...(change.actor === undefined ? {} : { actor: change.actor }),
     ...(request === undefined ? {} : { request: textOf(request()) }),
     ...(old === undefined ? {} : { oldObject: textOf(maskSecret(old)) }),
     ...(oidc === undefined ? {} : { oidc }),
@@ -166,6 +170,8 @@ function keptRules(
     rules;
   return {
     enforcement,
+    // The stored actor already has what the Project said about it. A replay only needs to know that the record names the actor.
+    ...(rules.actors === undefined ? {} : { actors: {} }),
     ...(existing === undefined ? {} : { existing }),
     ...(exemptions === undefined ? {} : { exemptions }),
     ...(failOn === undefined ? {} : { failOn }),
@@ -239,6 +245,7 @@ export function readKept(bytes: Uint8Array): KeptInput {
       ...(value.delivery === undefined ? {} : { delivery: value.delivery }),
       ...(namespace === undefined ? {} : { namespace }),
       ...(requester === undefined ? {} : { requester }),
+      ...(value.actor === undefined ? {} : { actor: value.actor }),
       ...(oidc === undefined ? {} : { oidc }),
       ...(asked === undefined ? {} : { asked }),
       ...(claims === undefined ? {} : { claims: new Map(claims) }),

@@ -3,6 +3,7 @@
 
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import { userInfoOf } from '../actor/index.ts';
 import { type JsonValue, member, textMember } from '../manifest/document.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { DecisionPredicate, RecordedFinding } from '../record/predicate.ts';
@@ -62,6 +63,7 @@ function judgeAgain(kept: KeptInput, decision: DecisionPredicate, instead: Inste
   const rules: EnvironmentRules = {
     policies: instead.policies,
     isMasked: true,
+    ...(kept.rules.actors === undefined ? {} : { actors: kept.rules.actors }),
     enforcement,
     ...(existing === undefined ? {} : { existing }),
     ...(exemptions === undefined ? {} : { exemptions }),
@@ -102,7 +104,9 @@ export function replayInstead(record: Replayable, instead: Instead, label: strin
   const documents = change.documents.map(
     ({ isReadAsBefore: _, isSopsDenied: _denied, ...document }) => document,
   );
-  const kept = { rules, change: { ...change, documents } };
+  const request = change.actor === undefined ? change.request?.() : undefined;
+  const user = request && userInfoOf(parseJson(Buffer.from(request).toString()));
+  const kept = { rules, change: { ...change, documents, ...(user && { user }) } };
   const { decision } = record;
   const now = judgeAgain(kept, decision, instead).decision;
   const [before, after] = [

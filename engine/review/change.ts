@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Actor, RecordedActor, UserInfo } from '../actor/index.ts';
 import type { Lineage } from '../cluster/index.ts';
 import type { Decision, Operation, Phase } from '../decide/decision.ts';
 import type { Enforcement } from '../decide/enforcement.ts';
@@ -25,6 +26,10 @@ export interface Change {
   /** The parsed value of `oldObject`, if the caller already has it. */
   readonly oldValue?: JsonValue;
   readonly requester?: Requester;
+  /** `userInfo` of an admission. The judge makes `actor` from it. */
+  readonly user?: UserInfo;
+  /** `input.context.actor`. Absent in inputs of earlier versions. */
+  readonly actor?: Actor;
   /** The verified id tokens of the requester, in the form of `input.context.oidc`. Absent if there were none. */
   readonly oidc?: readonly JsonObject[];
   /** The namespace of the request. It determines the environment. */
@@ -72,6 +77,8 @@ export interface Judgement {
   /** Returns every image of the objects, each reference once. The search runs only when this is called, since only a record needs it. */
   readonly images: () => readonly { readonly ref: string; readonly digest?: string }[];
   readonly requester?: Requester;
+  /** The sender of an admission. Absent if the Project does not use deliveries. */
+  readonly actor?: RecordedActor;
   /** At admission and in an audit: how strictly the environment enforced its rules at that time, apart from packs and single rules. */
   readonly enforce?: Enforcement;
   /** The objects of the cluster that prove that inherited findings are older than the request. Absent if there are none. */

@@ -16,6 +16,7 @@ import { inputDigest } from '../record/inputs.ts';
 import { reduceSecret } from '../record/secret.ts';
 import { listedDigest, listSet, type ObjectSet } from '../record/set.ts';
 import { keep } from '../replay/kept.ts';
+import { actorToRecord, withActor } from './actor.ts';
 import type { Change, Judge, Judgement, ReviewFacts } from './change.ts';
 import { oldOf, redactorFor } from './earlier.ts';
 import { type ReviewedObject, reviewObject } from './object.ts';
@@ -86,7 +87,7 @@ export function review(
   unmapped?: Omit<Finding, 'object'>,
 ): Judgement {
   return withInventory(rules, change, facts.time, (supplied) =>
-    reviewWith(supplied, change, facts, unmapped),
+    reviewWith(supplied, withActor(change, rules), facts, unmapped),
   );
 }
 
@@ -171,6 +172,7 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
     set,
     images: () => (change.operation === 'DELETE' ? [] : distinctImages(change.documents)),
     ...(requester && { requester }),
+    ...actorToRecord(change, rules),
     proved: change,
     ...(asked && { asked }),
     ...(change.delivery && { delivery: change.delivery }),
@@ -206,10 +208,11 @@ function boundsOf(
   };
 }
 
-/** `input.context` as JSON text: the time, the environment and the tokens. Rego sees no other clock. */
-function contextOf(rules: EnvironmentRules, { oidc }: Change, time: Date): string {
+/** `input.context` as JSON text: the sender, the time, the environment and the tokens. Rego sees no other clock. */
+function contextOf(rules: EnvironmentRules, { actor, oidc }: Change, time: Date): string {
   const { environment } = rules;
   return canonicalText({
+    ...(actor === undefined ? {} : { actor }),
     time: time.toISOString(),
     ...(oidc === undefined ? {} : { oidc }),
     ...(environment === undefined ? {} : { environment: shownToRules(environment) }),

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { type DeclaredActors, declaredActorsOf } from '../actor/index.ts';
 import { type Exemption, exemptionsIn } from '../context/exemptions.ts';
 import type { Project } from '../context/project.ts';
 import type { InventorySettings } from '../context/sections.ts';
@@ -62,6 +63,8 @@ export interface EnvironmentRules {
   readonly isMasked?: true;
   /** The signed statements that are in force in this environment. */
   readonly standing?: Standing;
+  /** The deliverers and operators of the Project. Set only if it uses deliveries, and records then have an actor. */
+  readonly actors?: DeclaredActors;
   /** The inventory that the Project asks for, and the inventory itself if a cluster supplies it. */
   readonly inventorySettings?: InventorySettings;
   readonly inventory?: Inventory;
@@ -92,7 +95,8 @@ export function codesOf({ policies }: Pick<EnvironmentRules, 'policies'>): reado
  */
 export function unionOf(
   environments: readonly EnvironmentRules[],
-  project: Pick<Project, 'digest' | 'exemptions'>,
+  project: Pick<Project, 'digest' | 'exemptions' | 'deliverers' | 'derived'> &
+    Partial<Pick<Project, 'environments'>>,
 ): EnvironmentRules {
   const policies = new Map(
     environments
@@ -111,8 +115,10 @@ export function unionOf(
   const failOn = strictestLimit(environments.map((rules) => rules.failOn));
   const isLenient = environments.length > 0 && environments.every(({ existing }) => existing === 'warn');
   const exemptions = exemptionsIn(project, undefined);
+  const actors = declaredActorsOf(project);
   return {
     ...common,
+    ...(actors && { actors }),
     policies: [...policies.values()],
     enforcement: strictestOfAll(environments),
     projectDigest: project.digest,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { isAbsolute, relative } from 'node:path';
+import { declaredActorsOf } from '../../engine/actor/index.ts';
 import { EngineError } from '../../engine/index.ts';
 import {
   type DataRead,
@@ -92,8 +93,10 @@ async function loadAll(request: PolicyRequest, tools: Tools): Promise<Prepared> 
       policies,
     },
   ]);
+  const actors = project && declaredActorsOf(project);
   const rules: EnvironmentRules = {
     policies,
+    ...(actors && { actors }),
     ...settingsOf(request, tools),
     ...(project === undefined ? {} : { projectDigest: project.digest }),
     ...(project === undefined || project.inputs === 'none' ? {} : { keepsInputs: true }),

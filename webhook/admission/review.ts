@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { textAt } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import { userInfoOf } from '../../engine/actor/index.ts';
 import { type OwnerReference, ownerOf } from '../../engine/cluster/index.ts';
 import type { Change, Operation } from '../../engine/index.ts';
 import { WebhookError } from '../error.ts';
@@ -114,6 +115,7 @@ function reviewOf(request: JsonObject, body: Buffer, spans: readonly Member[]): 
         return rest;
       },
       ...(old === undefined ? {} : { oldObject: old.json, oldValue: old.value }),
+      user: userInfoOf(request),
       // The webhook does not require client certificates yet, so the user name is unverified.
       requester: {
         uid,

@@ -4,6 +4,7 @@ import { textAt } from '../../attest/members.ts';
 import { type Lineage, OWNER_KINDS } from '../../engine/cluster/index.ts';
 import type { Reviewed } from '../admission/judging.ts';
 import { type ClusterApi, openWatch, type Watch } from '../cluster/index.ts';
+import { sharedReads } from '../cluster/shared_reads.ts';
 import { failureEvent, failureOf, type Log } from '../log.ts';
 import { openPredecessors, type Stored, storedText } from './predecessors.ts';
 
@@ -48,7 +49,7 @@ export function openLineages(api: ClusterApi, log: Log): Lineages {
   }));
   const listed = Promise.all(watches.map(({ watch }) => watch.tried));
   const sweeping = setInterval(predecessors.sweep, SWEEP_MS).unref();
-  const read = sharedReads(api);
+  const read = sharedReads(api, WITHIN_MS);
   return {
     async of({ uid, namespace = '', name, owner }, type) {
       const kind = OWNER_KINDS.find((one) => one.kind === owner?.kind);
@@ -74,20 +75,5 @@ export function openLineages(api: ClusterApi, log: Log): Lineages {
       clearInterval(sweeping);
       await Promise.all(watches.map(({ watch }) => watch.stop()));
     },
-  };
-}
-
-/** Reads objects. A controller creates many pods at once, and their admissions share one request. */
-function sharedReads(api: ClusterApi): (path: string) => Promise<unknown> {
-  const running = new Map<string, Promise<unknown>>();
-  return (path) => {
-    const reading =
-      running.get(path) ??
-      api
-        .ask({ path, withinMs: WITHIN_MS })
-        .then(({ value }) => value)
-        .finally(() => running.delete(path));
-    running.set(path, reading);
-    return reading;
   };
 }

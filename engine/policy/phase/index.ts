@@ -14,7 +14,7 @@ import { entriesOf } from '../style.ts';
  * count, and uses of the request as a whole.
  */
 const READ = {
-  native: /\binput\.(?:request|oldObject)\b/,
+  native: /\binput\.(?:request|oldObject|context\.actor)\b/,
   other: /\binput\.(?:request|review)\b(?!\.(?!(?:uid|userInfo|oldObject|options|dryRun)\b))/,
 } as const;
 
@@ -40,7 +40,7 @@ export function withPhases(
   modules: readonly RegoModuleInfo[],
   sources: readonly RegoSource[],
 ): readonly Entry[] {
-  if (!sources.some(({ text }) => /\b(?:request|review|oldObject|phase|operation)\b/.test(text)))
+  if (!sources.some(({ text }) => /\b(?:request|review|oldObject|actor|phase|operation)\b/.test(text)))
     return entries;
   const parts = modules.flatMap((module) => partsOf(module, sources));
   const reading = { native: readersOf(parts, READ.native), other: readersOf(parts, READ.other) };
@@ -58,7 +58,7 @@ export function withPhases(
   );
 }
 
-const CIRCUMSTANCES = /\buserInfo\b|\bnow_ns\b|\binput\W{1,3}claims\b|\bcontext\W{1,8}time\b/;
+const CIRCUMSTANCES = /\buserInfo\b|\bnow_ns\b|\binput\W{1,3}claims\b|\bcontext\W{1,8}(?:time|actor)\b/;
 
 /** Removes only comments, so that `not` and `object.get(input, "claims", [])` count as reading too. */
 const withoutComments = (text: string): string =>

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Actor } from './actor.ts';
+
+/** The member `actor` of a record. Groups are left out, because a user can have hundreds. */
+export type RecordedActor = Partial<
+  Pick<Actor, 'type' | 'person' | 'gitlab' | 'tool' | 'source' | 'deliverers'>
+> & {
+  readonly class: 'deliverer' | 'controller' | 'operator' | 'break-glass';
+  readonly id: string;
+  /** The id of the object that a controller or an operator acted for. */
+  readonly owner?: string;
+  readonly trust: 'verified' | 'asserted';
+};
+
+/**
+ * An actor for a record. Its class follows from the user alone, and the check of a protected environment may replace it. The trust is
+ * `asserted`, because the webhook does not authenticate the API server.
+ */
+export function recordedActor({ type, id, person, gitlab, tool, source, deliverers }: Actor): RecordedActor {
+  const isKubernetes = type === 'controller' || type === 'node';
+  return {
+    class: isKubernetes ? 'controller' : type === 'operator' ? 'operator' : 'deliverer',
+    id,
+    trust: 'asserted',
+    type,
+    ...(person !== undefined && person !== id && { person }),
+    ...(gitlab && { gitlab }),
+    ...(tool && { tool }),
+    ...(source && { source }),
+    ...(deliverers && { deliverers }),
+  };
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Checks the keys `deliverers`, `derived` and `clusters` of the Project beyond their schema.
+import type { Deliverer, Derived, ProjectDelivery } from './delivery.ts';
+
+interface Fault {
+  readonly message: string;
+  readonly pointer: string;
+}
+
+type Stated = ProjectDelivery & { readonly environments?: readonly { readonly name: string }[] };
+
+const EVERYBODY: Readonly<Record<string, string>> = {
+  'system:authenticated': 'every user',
+  'system:unauthenticated': 'every anonymous client',
+  'system:serviceaccounts': 'every service account',
+};
+
+const CORE_KINDS =
+  `Binding ConfigMap Endpoints Event LimitRange Namespace Node PersistentVolume PersistentVolumeClaim Pod PodTemplate
+  ReplicationController ResourceQuota Secret Service ServiceAccount`.split(/\s+/);
+
+/** Finds entries that are declared twice, that match nobody, or that match everybody. */
+export function actorFaults({
+  deliverers = [],
+  derived = [],
+  clusters = [],
+  environments = [],
+}: Stated): readonly Fault[] {
+  const names = environments.map(({ name }) => name);
+  const within = (key: string, index: number, faults: readonly Fault[]): readonly Fault[] =>
+    faults.map(({ message, pointer }) => ({ message, pointer: `/${key}/${index}${pointer}` }));
+  return [
+    ...twice(
+      'deliverer',
+      deliverers.map(({ name }) => name),
+      (index) => `/deliverers/${index}/name`,
+    ),
+    ...deliverers.flatMap((one, index) =>
+      within('deliverers', index, [...delivererFaults(one), ...unknownIn(one, names)]),
+    ),
+    ...derived.flatMap((one, index) =>
+      within('derived', index, [...derivedFaults(one), ...unknownIn(one, names)]),
+    ),
+    ...twice(
+      'cluster',
+      clusters.map(({ name }) => name),
+      (index) => `/clusters/${index}/name`,
+    ),
+    ...twice(
+      'the cluster with uid',
+      clusters.map(({ uid }) => uid),
+      (index) => `/clusters/${index}/uid`,
+    ),
+  ];
+}
+
+const twice = (
+  what: string,
+  values: readonly string[],
+  pointerOf: (index: number) => string,
+): readonly Fault[] =>
+  values.flatMap((value, index) =>
+    values.indexOf(value) === index
+      ? []
+      : [{ message: `${what} ${JSON.stringify(value)} is declared twice`, pointer: pointerOf(index) }],
+  );
+
+const unknownIn = ({ environments = [] }: Deliverer | Derived, names: readonly string[]): readonly Fault[] =>
+  environments.flatMap((name, index) =>
+    names.includes(name)
+      ? []
+      : [
+          {
+            message: `environment ${JSON.stringify(name)} is not declared under environments`,
+            pointer: `/environments/${index}`,
+          },
+        ],
+  );
+
+function delivererFaults({ name, tools = [], users, groups }: Deliverer): readonly Fault[] {
+  if (users === undefined && groups === undefined && !tools.includes('flux') && !tools.includes('argo-cd'))
+    return [
+      {
+        message: `deliverer ${JSON.stringify(name)} matches nobody: give it users or groups; only flux and argo-cd have default users`,
+        pointer: '',
+      },
+    ];
+  return [
+    ...(users ?? []).flatMap((user, index) => userFaults(user, `/users/${index}`)),
+    ...(groups ?? []).flatMap((group, index) =>
+      Object.hasOwn(EVERYBODY, group)
+        ? [
+            {
+              message: `group ${JSON.stringify(group)} contains ${EVERYBODY[group]}: name a narrower group, or users`,
+              pointer: `/groups/${index}`,
+            },
+          ]
+        : [],
+    ),
+  ];
+}
+
+const derivedFaults = ({ user, kinds, owner }: Derived): readonly Fault[] => [
+  ...userFaults(user, '/user'),
+  ...kinds.flatMap((kind, index) => kindFaults(kind, `/kinds/${index}`)),
+  ...(owner === undefined ? [] : kindFaults(owner, '/owner')),
+];
+
+function userFaults(user: string, pointer: string): readonly Fault[] {
+  const fault = (what: string): readonly Fault[] => [{ message: `${JSON.stringify(user)} ${what}`, pointer }];
+  if (user === 'system:anonymous')
+    return fault('is every anonymous client: name the user that the program signs in as');
+  if (Object.hasOwn(EVERYBODY, user) || user.startsWith('system:serviceaccounts:'))
+    return fault('is a group: name one user');
+  return user.startsWith('system:serviceaccount:') && !/^system:serviceaccount:[^:]+:[^:]+$/.test(user)
+    ? fault('must be system:serviceaccount:NAMESPACE:NAME')
+    : [];
+}
+
+function kindFaults(kind: string, pointer: string): readonly Fault[] {
+  if (/^(?:core|v1)\//.test(kind))
+    return [
+      {
+        message: `kind ${JSON.stringify(kind)} must be written as ${kind.slice(kind.indexOf('/') + 1)}, without a group or a version`,
+        pointer,
+      },
+    ];
+  return kind.includes('/') || CORE_KINDS.includes(kind)
+    ? []
+    : [{ message: `kind ${JSON.stringify(kind)} needs its API group, as in apps/Deployment`, pointer }];
+}
