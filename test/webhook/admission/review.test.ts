@@ -50,6 +50,7 @@ describe('an AdmissionReview', () => {
         phase: 'admission',
         operation: 'CREATE',
         namespace: 'shop',
+        user: { username: 'alice', groups: [], extra: {} },
         requester: { uid: 'u-1', username: 'alice', isAuthenticated: false },
         sources: [],
         documents: [
