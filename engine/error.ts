@@ -47,6 +47,7 @@ export type EngineErrorCode =
   | 'PROJECT_SCHEMA'
   | 'ENVIRONMENT_UNKNOWN'
   | 'ACCEPTED_SHAPE'
+  | 'CHANGE_SHAPE'
   | 'RECORD_SHAPE'
   | 'RECORD_LIST'
   | 'RECORD_TOO_LARGE'

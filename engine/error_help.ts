@@ -212,6 +212,11 @@ export const ENGINE_HELP = {
       'A record or signed statement does not have the expected form. A newer version of Countersign may have written it.',
     cure: 'Use the version of Countersign that wrote the file, or a newer one. A summary (`report vsa`) requires the record of an allow.',
   },
+  CHANGE_SHAPE: {
+    cause:
+      'The folder or archive is not a change bundle. A file is missing, does not belong there, or is too large.',
+    cure: 'Write the bundle again with `countersign check --record FILE --bundle DIR`, and pass it on unchanged.',
+  },
   RECORD_LIST: {
     cause:
       'The record of a large change keeps its objects in a separate file, `set.txt`. This file is missing, or it is not the one that was signed.',

@@ -91,7 +91,7 @@ const GROUPS: readonly Group[] = [
     title: 'Records and the ledger',
     about: 'A record, the ledger, or an input kept for `countersign replay` cannot be read or written.',
     result: 'exit code',
-    table: errorsLike(/^(?:(?:RECORD|LEDGER|ARCHIVE|RETENTION|INPUTS|CHECKPOINT)_|BUNDLE_SHAPE$)/),
+    table: errorsLike(/^(?:(?:RECORD|CHANGE|LEDGER|ARCHIVE|RETENTION|INPUTS|CHECKPOINT)_|BUNDLE_SHAPE$)/),
   },
   {
     title: 'Trust and id tokens',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Environment } from '../../engine/context/project.ts';
+import { type StatedChange, withStated } from '../../engine/review/stated.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
@@ -24,6 +25,8 @@ import type { Io } from '../io.ts';
 import { parseTargets, stageReports, type Target } from '../output/report.ts';
 import { reportingErrors } from '../output/unanswered.ts';
 import { withAcceptedFindings } from './accepted.ts';
+import type { BundlePlace } from './bundle.ts';
+import { CHANGE_FLAGS, statedChange } from './change.ts';
 import { asksEvery, type Checked, checkEvery, reportsIn } from './every.ts';
 import { FIX_FLAG, fixModeOf } from './fix/flag.ts';
 import { type CheckSettings, judgeFor, titlesOf } from './judge.ts';
@@ -101,6 +104,7 @@ export const check: Verb = {
       help: "folder of the ledger and of the bundle versions that were used (default .countersign, or the Project's ledger)",
     },
     ...about('people', PEOPLE_FLAGS),
+    ...about('changes for protected environments', CHANGE_FLAGS),
     ...VERSION_FLAGS,
     ...about('charts, overlays and GitOps sources', RENDER_FLAGS),
     ...about('bundles of policies', { ...BUNDLE_FLAGS, ...REGISTRY_FLAGS }),
@@ -124,8 +128,11 @@ async function answer(args: Args, io: Io, targets: readonly Target[]): Promise<E
   layoutOf(args, () => []); // reports a wrong value before anything is read
   if (args.positionals.length === 0 && !args.has('from')) sayUnreadInput(io);
   const mode = fixModeOf(args, targets);
+  const stated = statedChange(args, io);
+  const path = args.text('bundle');
+  const bundle = path === undefined ? undefined : (await import('./bundle.ts')).bundlePlace(path, io);
   if (args.has('server'))
-    return (await import('./server/index.ts')).checkAt(args, io, { targets, failOn, exitOf });
+    return (await import('./server/index.ts')).checkAt(args, io, { targets, failOn, exitOf, stated, bundle });
   const isRecorded = recordWanted(args);
   if (isRecorded && args.has('against'))
     throw new UsageError(
@@ -138,7 +145,7 @@ async function answer(args: Args, io: Io, targets: readonly Target[]): Promise<E
   refuseIdleState(args, found);
   const tokens = await tokensOf(args, found?.project, io);
   const key = isRecorded ? (await import('../sign/key.ts')).keyOnce(keyRequest(args), io) : undefined;
-  const settings = { args, failOn, key, installation, reader, found, tokens };
+  const settings = { args, failOn, key, installation, reader, found, tokens, stated, bundle };
   if (found !== undefined && asksEvery(args, found.project))
     return checkEvery(found.project, { args, io, targets }, (environment, shared) =>
       checkFor(environment, settings, shared),
@@ -159,15 +166,18 @@ async function answer(args: Args, io: Io, targets: readonly Target[]): Promise<E
 /** Judges for one environment, or for none. Signs the record, if one is wanted, and then writes the reports. */
 async function checkFor(
   environment: Environment | undefined,
-  settings: CheckSettings,
+  settings: CheckSettings & { readonly stated: StatedChange; readonly bundle: BundlePlace | undefined },
   io: Io,
   targets: readonly Target[] = [],
 ): Promise<Checked> {
-  const { args, failOn, key, installation, found } = settings;
+  const { args, failOn, key, installation, found, stated, bundle } = settings;
   const place = key === undefined ? undefined : (await import('../ledger/place.ts')).ledgerPlace(args, found);
   const judged = await judgeFor(environment, settings, io);
   const accepted = withAcceptedFindings(judged, environment, settings, io);
-  const { judgement, prepared, skipped, origin, sources } = accepted;
+  const { prepared, skipped, origin, sources, documents } = accepted;
+  const judgement = withStated(accepted.judgement, stated);
+  const bundling = bundle && (await import('./bundle.ts'));
+  bundling?.refuseUnbundled(documents);
   const { decision } = judgement;
   const layout = layoutOf(args, nextSteps(args, environment), reportsIn(args, found?.project));
   const isRecorded = place !== undefined && key !== undefined;
@@ -189,9 +199,12 @@ async function checkFor(
         })
       : undefined;
     try {
+      if (written !== undefined)
+        bundle?.put(bundling?.bundleOf({ judgement, documents }, written.record, settings));
       reports.place();
     } catch (error) {
       await written?.takeBack();
+      bundle?.clear();
       throw error;
     }
   } finally {

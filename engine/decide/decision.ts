@@ -13,6 +13,8 @@ export interface PolicyReference {
   readonly digest: string;
   /** Digest of the sources that the policy was compiled from. */
   readonly sources: string;
+  /** Only in protected environments: a digest of rules, parameters and data that is the same on every machine. */
+  readonly content?: string;
 }
 
 /** A verdict with its findings and everything that was evaluated. Digests are SHA-256 in lower-case hex, and `time` is RFC 3339 in UTC. */

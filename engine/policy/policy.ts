@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import type { PolicyReference } from '../decide/decision.ts';
 import { EngineError } from '../error.ts';
 import {
@@ -11,6 +12,7 @@ import {
 } from '../rego/index.ts';
 import type { WasmFile } from './bundle/bundle.ts';
 import { type CompiledPolicy, withMeter } from './compile.ts';
+import { contentDigest } from './content.ts';
 import { type ChangedData, isKnown, loadedData } from './data/index.ts';
 import { entrypointOf, stylesOf } from './entrypoint.ts';
 import type { Namespaces } from './namespaces/index.ts';
@@ -55,6 +57,8 @@ export interface RawResult {
 export interface PolicyFacts {
   readonly name: string;
   readonly revision: string;
+  /** The digest of the rules without their file names (`rulesDigest`). With it, the reference has a `content`. */
+  readonly rulesDigest?: string;
   /** Parameters by rule code. They have already been checked. */
   readonly parameters: Readonly<Record<string, unknown>>;
   /** The document under `data`. */
@@ -98,10 +102,11 @@ export function loadPolicy(given: CompiledPolicy, facts: PolicyFacts): Policy {
     compiled.entries.filter((entry) => entry.effect !== 'exception').map(({ rule }) => [rule.code, rule]),
   );
   const data = loadedData(program, { bytes, value: document });
+  const content = facts.rulesDigest && { content: contentDigest(facts.rulesDigest, bytes) };
   return {
     get reference() {
       const { name, revision } = facts;
-      return { name, revision, digest: data.digest(), sources: compiled.sources };
+      return { name, revision, digest: data.digest(), sources: compiled.sources, ...content };
     },
     setData: data.setData,
     removeData: data.removeData,

@@ -66,14 +66,22 @@ function readHeld(document: Document): ReadObject {
 }
 
 function readAnew(document: Document): ReadObject {
+  const { form, faults } = normalOf(document);
+  return { digest: hash('sha256', form, 'hex'), faults };
+}
+
+/** The normal form of an object as canonical JSON. Its SHA-256 is the digest that `readObject` returns. */
+export const normalFormOf = (document: Document): Uint8Array => Buffer.from(normalOf(document).form);
+
+function normalOf(document: Document): Pick<ReadObject, 'faults'> & { readonly form: string | Uint8Array } {
   const { id, value: whole } = document;
   const struct = id && kindOf(id.apiVersion, id.kind)?.struct;
   const value = applied(whole);
-  if (struct === undefined) return { digest: digestOf(asRead(document, value)), faults: () => [] };
+  if (struct === undefined) return { form: asRead(document, value), faults: () => [] };
   const typed = readTyped(struct, subjectOf(document, value), NORMAL_FORM);
   const { faults, text } = typed;
   return {
-    digest: digestOf(faults.length === 0 ? reduced(document, text) : asRead(document, value)),
+    form: faults.length === 0 ? reduced(document, text) : asRead(document, value),
     // The digest leaves out fields that the API server adds, but these can have faults too. So the whole object is read again.
     faults: () => allOf(value === whole ? typed : readTyped(struct, subjectOf(document, whole))),
   };
@@ -81,8 +89,6 @@ function readAnew(document: Document): ReadObject {
 
 const allOf = ({ faults, recent }: Typed): readonly Fault[] =>
   recent.length === 0 ? faults : [...faults, ...recent];
-
-const digestOf = (text: string | Uint8Array): string => hash('sha256', text, 'hex');
 
 const subjectOf = ({ json, value: whole }: Document, value: unknown): Subject => ({
   value,

@@ -123,6 +123,8 @@ export interface DecisionPredicate {
   readonly time: string;
   readonly startBy?: string;
   readonly scope: {
+    /** The name that `check --application` gave the set. */
+    readonly application?: string;
     readonly environment?: string;
     readonly clusters?: readonly string[];
     readonly namespaces?: readonly string[];
@@ -146,6 +148,8 @@ export interface DecisionPredicate {
     readonly revision: string;
     readonly digest: Sha256;
     readonly sources: Sha256;
+    /** Only in protected environments. See `PolicyReference`. */
+    readonly content?: Sha256;
   }[];
   readonly evaluated: { readonly objects: number; readonly rules: number };
   readonly findings: readonly RecordedFinding[];

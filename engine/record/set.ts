@@ -37,6 +37,8 @@ export interface Listing {
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
   /** See `readObject`. */
   readonly isAskedAgain?: boolean;
+  /** Objects that are to be deleted, beside the others. */
+  readonly deletes?: readonly Document[] | undefined;
 }
 
 /**
@@ -48,24 +50,31 @@ export interface Listing {
 export function listSet(
   documents: readonly Document[],
   isDelete: boolean,
-  { onProgress, isAskedAgain = true }: Listing = {},
+  { onProgress, isAskedAgain = true, deletes = [] }: Listing = {},
 ): ObjectSet {
   documents.forEach(refuseUnlistable);
+  deletes.forEach(refuseUnlistable);
   const entries = documents
     .filter(isListed)
     .map((document, index): SetEntry => {
-      const object = objectOf(document);
-      const entry = { id: objectId(object), apiVersion: object.apiVersion };
+      const entry = entryOf(document);
       const listed = isDelete ? entry : { ...entry, digest: readObject(document, isAskedAgain).digest };
       onProgress?.(index + 1, documents.length);
       return listed;
     })
+    .concat(deletes.filter(isListed).map(entryOf))
     .sort((a, b) => bytewise(a.id, b.id) || ((a.digest ?? '') < (b.digest ?? '') ? -1 : 1));
   const listing = entries.map((entry) => `${entry.digest ?? '-'}  ${entry.id}\n`).join('');
   return { entries, listing, digest: hash('sha256', listing, 'hex') };
 }
 
-const isListed = ({ id, fileType }: Document): boolean =>
+function entryOf(document: Document): SetEntry {
+  const object = objectOf(document);
+  return { id: objectId(object), apiVersion: object.apiVersion };
+}
+
+/** Whether a document has a line in the listing. */
+export const isListed = ({ id, fileType }: Document): boolean =>
   fileType === undefined && groupOf(id?.apiVersion ?? '') !== OWN_GROUP;
 
 /** The digest of an object in its listing. The digest is cached, so that `listSet` does not need the content of the object later. */
@@ -79,6 +88,17 @@ export const listedDigest = (document: Document): string | undefined =>
 export function refuseDuplicates(set: ObjectSet): void {
   const repeated = set.entries.find((entry, index) => index > 0 && set.entries[index - 1]?.id === entry.id);
   if (repeated === undefined) return;
+  const kinds = new Set(
+    set.entries.flatMap(({ id, digest }) => (id === repeated.id ? [digest === undefined] : [])),
+  );
+  if (kinds.size > 1)
+    throw new EngineError(
+      'INPUT_DUPLICATE_OBJECT',
+      `object ${JSON.stringify(repeated.id)} is both applied and deleted`,
+      {
+        hint: 'remove it from the manifests, or from the files of --delete',
+      },
+    );
   throw new EngineError(
     'INPUT_DUPLICATE_OBJECT',
     `object ${JSON.stringify(repeated.id)} is in the set more than once`,

@@ -186,6 +186,11 @@ function predicateOf(
     approval: delivery?.approval === undefined ? undefined : sha256(delivery.approval),
     approvalRule: approvalOf(judgement),
     basis: decision.basis ?? 'policy',
+    change: judgement.revision && {
+      id: judgement.revision.id,
+      system: judgement.revision.system,
+      trust: judgement.revision.trust,
+    },
     contextDigest: sha256(decision.contextDigest),
     enforce: judgement.enforce,
     enforced: decision.enforced,
@@ -214,6 +219,7 @@ function predicateOf(
     request: requester && requestPart(requester),
     requester: requesterOf(judgement),
     scope: {
+      application: judgement.application,
       clusters: judgement.scope?.clusters,
       environment,
       namespaces: judgement.scope?.namespaces,
@@ -267,7 +273,8 @@ const enginePart = (engine: EngineIdentity): unknown => ({
   version: engine.version,
 });
 
-const policyPart = ({ name, revision, digest, sources }: PolicyReference): unknown => ({
+const policyPart = ({ name, revision, digest, sources, content }: PolicyReference): unknown => ({
+  content: content === undefined ? undefined : sha256(content),
   digest: sha256(digest),
   name,
   revision,

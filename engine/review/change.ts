@@ -8,7 +8,7 @@ import type { InventoryUsed } from '../inventory/inventory.ts';
 import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.ts';
 import type { ApprovalCount, ChangeOrigin } from '../people/approval.ts';
 import type { Claims } from '../policy/input.ts';
-import type { RecordedProof, Unrepeatable } from '../record/predicate.ts';
+import type { RecordedProof, Trust, Unrepeatable } from '../record/predicate.ts';
 import type { ObjectSet } from '../record/set.ts';
 
 /** One change that is to be judged, in the form that the command line and the webhook pass to the engine. */
@@ -17,6 +17,8 @@ export interface Change {
   readonly operation: Operation;
   /** The objects to judge. For a DELETE this is the old object, for a CONNECT its options. */
   readonly documents: readonly Document[];
+  /** In a check: objects that are to be deleted. Absent if there are none. */
+  readonly deletes?: readonly Document[];
   /** The files that the documents were read from, used to find positions. Empty at admission. */
   readonly sources: readonly Source[];
   /** Returns the JSON bytes of the AdmissionRequest without `object` and `oldObject`. Only native rules and stored inputs need them. */
@@ -90,6 +92,10 @@ export interface Judgement {
   readonly proved?: Pick<Change, 'claims' | 'oidc'>;
   /** The clusters and namespaces that the verdict is limited to. */
   readonly scope?: { readonly clusters?: readonly string[]; readonly namespaces?: readonly string[] };
+  /** The application that a checked set belongs to. */
+  readonly application?: string;
+  /** The commit or version that a checked set was made from. */
+  readonly revision?: Revision;
   /** For an allow: the latest time at which the set may be applied for the first time. RFC 3339 in UTC. */
   readonly startBy?: string;
   /** Returns the inputs that are stored beside the record, so that `replay` can evaluate them again. Absent if inputs are not stored. */
@@ -99,6 +105,13 @@ export interface Judgement {
   readonly approvalRule?: ApprovalCount;
   /** SHA-256 (hex) of the statement of the allow that this judgement revokes. */
   readonly revokes?: string;
+}
+
+/** The commit or version of a set. It is `verified` only if an id token names the commit. */
+export interface Revision {
+  readonly system: 'git' | 'revision';
+  readonly id: string;
+  readonly trust: Trust;
 }
 
 /** The stored inputs of one evaluation. The record refers to them by `digest`, a SHA-256 in hex. */

@@ -2,6 +2,7 @@
 
 import { EngineError } from '../../engine/index.ts';
 import { type JoinedBundles, joinBundles, loadWasmPolicy } from '../../engine/policy/bundle/index.ts';
+import { rulesDigest } from '../../engine/policy/content.ts';
 import {
   type CompiledPolicy,
   type CompileRequest,
@@ -32,6 +33,8 @@ export interface BundleRequest {
   readonly takesFlags: boolean;
   readonly data: Readonly<Record<string, unknown>>;
   readonly settings: BundleSettings;
+  /** Whether the policies are for a protected environment. Their references then have a `content`. */
+  readonly isProtected?: boolean;
   readonly limits?: Partial<RegoLimits>;
   readonly builtins: BuiltinServer;
 }
@@ -121,6 +124,9 @@ async function load(
     parameters,
     data,
     builtins: request.builtins,
+    ...(request.isProtected === true && {
+      rulesDigest: rulesDigest(withoutTests(joined.sources).map(({ text }) => text)),
+    }),
     ...(request.limits === undefined ? {} : { limits: request.limits }),
   });
   checkParameters(policy.rules, parameters, request.takesFlags);

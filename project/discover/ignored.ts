@@ -24,5 +24,12 @@ export function ignoredIn(
 }
 
 /** A repository must not start programs. In a container its folder often belongs to another user. */
-const SAFE = ['-c', 'core.fsmonitor=false', '-c', 'core.hooksPath=/dev/null', '-c', 'safe.directory=*'];
+export const SAFE = [
+  '-c',
+  'core.fsmonitor=false',
+  '-c',
+  'core.hooksPath=/dev/null',
+  '-c',
+  'safe.directory=*',
+];
 const LIST = ['ls-files', '--others', '--ignored', '--exclude-standard', '--directory', '-z'];

@@ -39,6 +39,7 @@ export interface RecordRequest {
 
 /** A record that was written to the ledger and to its file. */
 export interface Written {
+  readonly record: SigstoreBundle;
   /**
    * Removes the files and revokes an allow by a further record. Call it if the answer could not be delivered. Never rejects: if the
    * revocation cannot be recorded, the user gets a warning.
@@ -65,11 +66,12 @@ export async function writeRecord(
   const record = reserve(request.file, isBundle);
   let unproved = '';
   let takeBack: Written['takeBack'];
+  let bundle: SigstoreBundle;
   try {
     const listing = reserve(`${request.file}.set.txt`, isListing);
     try {
       listing.hold(Buffer.byteLength(judgement.set.listing));
-      const bundle = await append(judgement, signer, { ...request, hold: record.hold }, system);
+      bundle = await append(judgement, signer, { ...request, hold: record.hold }, system);
       takeBack = async () => {
         for (const file of [record, listing]) file.remove();
         await revoke(judgement, bundle, { signer, request, system });
@@ -90,7 +92,7 @@ export async function writeRecord(
     record.drop();
   }
   system.note(`recorded ${judgement.decision.verdict} in ${request.file}${unproved}`);
-  return { takeBack };
+  return { record: bundle, takeBack };
 }
 
 interface Revoking {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { isProtected } from '../../engine/context/delivery.ts';
 import {
   type Policy,
   readLibraries,
@@ -58,6 +59,7 @@ async function loadGroup(
   const stated: Record<string, unknown> = Object.assign({}, ...extras.map(({ parameters }) => parameters));
   const loaded = await loadBundles(
     {
+      isProtected: isProtected(environment ?? {}),
       references: extras.map(({ path }) => path),
       versions: new Map(extras.map(({ path, regoVersion }) => [path, regoVersion])),
       namespaces: {

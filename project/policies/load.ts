@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { isProtected } from '../../engine/context/delivery.ts';
 import { digestSources } from '../../engine/policy/compile.ts';
+import { rulesDigest } from '../../engine/policy/content.ts';
 import {
   type CompileRequest,
   checkOnce,
@@ -36,6 +38,8 @@ export function compile(wanted: CompileRequest, request: PolicyRequest, tools: T
 export interface LoadFacts {
   readonly name: string;
   readonly revision: string;
+  /** The texts that identify the rules on every machine. */
+  readonly texts: readonly string[];
   /** Parameters from the Project and from flags. Those from flags may be for other policies. */
   readonly parameters: Readonly<Record<string, unknown>>;
   /** Parameters that the Project states for this policy. Each must belong to one of its rules. */
@@ -58,7 +62,8 @@ export async function load(
     Object.entries(facts.parameters).filter(([code]) => own.has(code) || Object.hasOwn(stated, code)),
   );
   const limits = request.project?.limits ?? {};
-  const policy = loadPolicy(compiled, { name, revision, parameters, data, limits, builtins });
+  const portable = isProtected(request.environment ?? {}) ? { rulesDigest: rulesDigest(facts.texts) } : {};
+  const policy = loadPolicy(compiled, { name, revision, parameters, data, limits, builtins, ...portable });
   // Compiling the schemas of parameters takes longer than a whole small check.
   const schemas = policy.rules.flatMap((rule) =>
     rule.parameters === undefined ? [] : [[rule.code, rule.parameters]],

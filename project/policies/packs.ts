@@ -43,7 +43,9 @@ export async function loadPacks(
   const takesFlags = request.environment === undefined;
   const parameters = takesFlags ? { ...request.parameters, ...stated } : stated;
   const data = takesFlags ? request.data : {};
-  const facts = { name, revision: tools.installation.version, parameters, stated, data, takesFlags };
+  // A pack is known by its version and its rules, so a pipeline and a cluster may run different releases.
+  const texts = [name, ...codes];
+  const facts = { name, revision: tools.installation.version, texts, parameters, stated, data, takesFlags };
   const compiled = await compileRules(codes);
   const unset = compiled.entries
     .filter(({ rule }) => needsParameters(rule) && parameters[rule.code] === undefined)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type ImageDigest, openProver, type ProverParts } from '../../attest/image/index.ts';
+import { restsOnDecision } from '../../engine/approved/behind.ts';
 import { attestedImages, readClaims } from '../../engine/claims/attested.ts';
 import type { CustomKind } from '../../engine/context/project.ts';
 import { isWeaker } from '../../engine/decide/fail_on.ts';
@@ -13,6 +14,7 @@ import { type EngineIdentity, recordFor } from '../../engine/review/conclude.ts'
 import { type EnvironmentRules, openJudge } from '../../engine/review/index.ts';
 import type { PackedRules } from '../../engine/review/packed.ts';
 import { codesOf } from '../../engine/review/rules.ts';
+import { withStated } from '../../engine/review/stated.ts';
 import { isDefinition, KUBERNETES_MINOR, openSchema, readCustomKinds } from '../../engine/schema/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { WebhookError } from '../error.ts';
@@ -59,6 +61,8 @@ export interface CheckJudged {
   readonly decision: Decision;
   /** The titles of the rules, for reports. */
   readonly titles: readonly { readonly code: string; readonly title: string; readonly remedy?: string }[];
+  /** For a change bundle: the ids of the signed statements that the allow rests on. */
+  readonly restsOn?: readonly string[];
   /** The statement to sign and record before the answer is sent. */
   readonly statement: string;
   /** The lists of a large record, to store before it. */
@@ -107,8 +111,15 @@ export async function checkSet(body: Uint8Array, frame: CheckFrame, facts: Check
     ...(claims === undefined && facts.oidc.length === 0 ? {} : { trustDigest: environment.trustDigest }),
   };
   refuseTooManyRules(codesOf(rules));
-  const judgement = openJudge({ ...rules, schema }).review(change, facts);
-  return { decision: judgement.decision, titles: titlesOf(rules), ...concluded(judgement, engine, facts) };
+  const judgement = withStated(openJudge({ ...rules, schema }).review(change, facts), request);
+  const { decision } = judgement;
+  const isBundled = request.bundle === true && decision.verdict === 'allow';
+  return {
+    decision,
+    titles: titlesOf(rules),
+    ...(isBundled && { restsOn: [...restsOnDecision(judgement)] }),
+    ...concluded(judgement, engine, facts),
+  };
 }
 
 /** A caller may ask for a stricter check than the environment requires, never for a weaker one. */

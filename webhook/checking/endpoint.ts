@@ -20,6 +20,8 @@ export interface CheckService extends Pick<Checking, 'check'> {
   readonly rules: () => CallerRules | undefined;
   /** The person or login that a verified token names. */
   readonly whoAsks: (oidc: readonly JsonObject[]) => CheckFacts['requester'];
+  /** The files of the signed statements that a decision rests on, for a change bundle. */
+  readonly statementsBehind: (ids: readonly string[]) => readonly Uint8Array[];
   /** The tokens that were already used. */
   readonly uses: TokenUses;
   /** Signs a statement, appends it and stores its lists and its input. Resolves with the record, a Sigstore bundle, when all of it is durable. */
@@ -79,7 +81,9 @@ export function openCheckEndpoint(frame: CheckEndpointOptions): CheckEndpoint {
         ...(requester === undefined ? {} : { requester }),
       };
       const leftMs = limits.check.timeoutMs - (performance.now() - arrivedMs);
-      const { decision, titles, ...judged } = await service.check(body, facts, leftMs);
+      const { decision, titles, restsOn, ...judged } = await service.check(body, facts, leftMs);
+      const statements =
+        restsOn && service.statementsBehind(restsOn).map((bytes) => Buffer.from(bytes).toString('base64'));
       const record = await service.record(judged);
       const answer = {
         apiVersion: 'countersign.dev/v1alpha1',
@@ -87,6 +91,7 @@ export function openCheckEndpoint(frame: CheckEndpointOptions): CheckEndpoint {
         decision,
         titles,
         record,
+        statements,
       };
       metrics.check(decision.verdict);
       log({

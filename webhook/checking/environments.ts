@@ -7,6 +7,7 @@ import { trustDigest } from '../../engine/context/trust.ts';
 import type { JsonObject } from '../../engine/manifest/index.ts';
 import type { ChangeOrigin } from '../../engine/people/index.ts';
 import type { PackedRules } from '../../engine/review/packed.ts';
+import { readBehind } from '../../project/changes/make.ts';
 import { issuerOf } from '../../project/people/issuers.ts';
 import { askedBy } from '../../project/people/standing.ts';
 import type { AskedClaims } from '../claims/scope.ts';
@@ -32,6 +33,8 @@ export interface Checks {
     readonly issuers: readonly TokenIssuer[];
   };
   readonly whoAsks: (oidc: readonly JsonObject[]) => ChangeOrigin['requester'];
+  /** Reads the signed statements that a decision rests on. @throws {EngineError} INPUT_UNREADABLE | INPUT_TOO_LARGE */
+  readonly statementsBehind: (ids: readonly string[]) => readonly Uint8Array[];
 }
 
 /** @throws {AttestError} TOKEN_KEYS @throws {EngineError} INPUT_UNREADABLE if the keys of an issuer cannot be read */
@@ -64,6 +67,7 @@ export function checksOf(
       issuers: (project.issuers ?? []).map(issuerOf),
     },
     whoAsks: (tokens) => askedBy(found, { authors: [], tokens }).requester,
+    statementsBehind: (ids) => readBehind(new Set(ids), found).map(({ bytes }) => bytes),
   };
 }
 

@@ -3,10 +3,11 @@
 import { parseStrict } from '../../attest/json.ts';
 import { isRecord, type Members } from '../../attest/members.ts';
 import type { Severity, Source } from '../../engine/index.ts';
+import { APPLICATION, COMMIT, REVISION, type StatedChange } from '../../engine/review/stated.ts';
 import { WebhookError } from '../error.ts';
 
 /** The body of a request for a check. The caller states all of it, and none of it is verified. */
-export interface CheckRequest {
+export interface CheckRequest extends StatedChange {
   /** The files as the caller read or rendered them, under the caller's names. */
   readonly files: readonly Source[];
   /** SHA-256 (hex) of the caller's listing of the objects. The server signs nothing if it reads a different set. */
@@ -33,6 +34,10 @@ const MEMBERS: ReadonlySet<string> = new Set([
   'requester',
   'authors',
   'failOn',
+  'application',
+  'revision',
+  'checkout',
+  'bundle',
 ]);
 
 /**
@@ -63,6 +68,21 @@ export function readRequest(body: Uint8Array): CheckRequest {
     ...(requester === undefined ? {} : { requester }),
     authors: authorsOf(request['authors'] ?? []),
     ...(failOn === undefined ? {} : { failOn }),
+    ...statedOf(request),
+  };
+}
+
+function statedOf(request: Members): StatedChange {
+  const application = optional(request, 'application', APPLICATION);
+  const revision = optional(request, 'revision', REVISION);
+  const checkout = optional(request, 'checkout', COMMIT);
+  const { bundle } = request;
+  if (bundle !== undefined && bundle !== true) throw malformed('"bundle" must be true or absent');
+  return {
+    ...(application !== undefined && { application }),
+    ...(revision !== undefined && { revision }),
+    ...(checkout !== undefined && { checkout }),
+    ...(bundle && { bundle }),
   };
 }
 

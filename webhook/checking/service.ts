@@ -36,6 +36,7 @@ interface Service<Check> {
   readonly check: Check;
   readonly rules: () => Checks['rules'] | undefined;
   readonly whoAsks: Checks['whoAsks'];
+  readonly statementsBehind: Checks['statementsBehind'];
   readonly uses: TokenUses;
   readonly record: (judged: Recordable) => Promise<SigstoreBundle>;
 }
@@ -58,6 +59,7 @@ export function openChecks<Check>(
       check: thread.check,
       rules: () => current?.rules,
       whoAsks: (oidc) => current?.whoAsks(oidc),
+      statementsBehind: (ids) => current?.statementsBehind(ids) ?? [],
       uses,
       record: (judged) => recordAndRead(judged, records),
     }),

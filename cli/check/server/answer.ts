@@ -29,6 +29,8 @@ export interface Wanted {
 export interface Answer {
   readonly decision: Decision;
   readonly record: object;
+  /** The signed statements that the record rests on, if a change bundle was asked for. A cluster verifies them. */
+  readonly statements: readonly Uint8Array[];
   readonly titles: ReadonlyMap<string, { title: string; remedy?: string }>;
 }
 
@@ -49,8 +51,13 @@ export function readAnswer(bytes: Uint8Array, wanted: Wanted): Answer {
     tokenFault(predicate, wanted);
   const refused = fault ?? proofFault(record, predicate, wanted);
   if (refused !== undefined) throw wrong(wanted, refused);
-  return { decision, record, titles: titlesIn(at(answer, 'titles')) };
+  return { decision, record, titles: titlesIn(at(answer, 'titles')), statements: statementsIn(answer) };
 }
+
+const statementsIn = (answer: unknown): readonly Uint8Array[] =>
+  [at(answer, 'statements')]
+    .flat()
+    .flatMap((one) => (typeof one === 'string' ? [Buffer.from(one, 'base64')] : []));
 
 /** The signed bytes of a record; undefined if the record does not hold a decision. */
 function statementIn(record: object): Uint8Array | undefined {

@@ -2,12 +2,14 @@
 
 import { hash } from 'node:crypto';
 import { parseTrust, type Trust } from '../../../attest/index.ts';
+import { type ChangeFiles, changeFilesOf, refuseUnbundled } from '../../../engine/approved/files.ts';
 import type { Project } from '../../../engine/context/project.ts';
 import type { Decision } from '../../../engine/index.ts';
 import { type Document, type FileType, readDocuments } from '../../../engine/manifest/index.ts';
 import { inNamespace, scopesOf } from '../../../engine/record/listable.ts';
 import { listSet, type ObjectSet, refuseDuplicates } from '../../../engine/record/set.ts';
 import type { Renderer } from '../../../engine/render/index.ts';
+import type { StatedChange } from '../../../engine/review/stated.ts';
 import { openYamlReader, type YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { nothingIn, objectsIn } from '../../../project/discover/documents.ts';
 import { withPlaces } from '../../../project/discover/places.ts';
@@ -32,11 +34,14 @@ import type { Io } from '../../io.ts';
 import { withProgress } from '../../output/progress.ts';
 import { roomForReports, type Target, writeReports } from '../../output/report.ts';
 import type { Skipped } from '../../output/skipped.ts';
+import type { BundlePlace } from '../bundle.ts';
 import { type Answer, readAnswer } from './answer.ts';
 import { askServer, serverOf } from './ask.ts';
 
 /** How the decision is reported, as in any check. */
 interface Telling {
+  readonly stated: StatedChange;
+  readonly bundle: BundlePlace | undefined;
   readonly targets: readonly Target[];
   readonly failOn: 'fail' | 'warn';
   readonly exitOf: (decision: Decision, failOn: 'fail' | 'warn') => ExitCode;
@@ -64,7 +69,7 @@ type Tools = Pick<Reading, 'installation' | 'reader' | 'renderer'>;
 async function checkWith(
   args: Args,
   io: Io,
-  { targets, failOn, exitOf, installation, reader, renderer }: Telling & Tools,
+  { targets, failOn, exitOf, stated, bundle, installation, reader, renderer }: Telling & Tools,
 ): Promise<ExitCode> {
   const environment = environmentAsked(args);
   const server = serverOf(args);
@@ -77,7 +82,8 @@ async function checkWith(
   };
   const read = await readSet(args, io, reading);
   const { inputs, documents, set, skipped, unsent } = read;
-  const request = requestOf(args, read);
+  if (bundle !== undefined) refuseUnbundled(read.placed);
+  const request = { ...requestOf(args, read), ...stated };
   const token = tokenOf(args, io);
   // The server records its decision before it answers, so a report that cannot be written must be noticed before.
   const room = roomForReports(targets);
@@ -99,6 +105,7 @@ async function checkWith(
   const answer = await asking.finally(room.drop);
   if (trust === undefined) io.err("note: the record's signature was not verified (--unverified)\n");
   sayBroken(answer.decision, io);
+  bundle?.put(bundleOf(answer, read));
   const layout = layoutOf(args, nextSteps(args, undefined));
   const record = args.text('record');
   const report = {
@@ -130,6 +137,8 @@ interface ReadSet {
   readonly inputs: ReadSources;
   /** The objects as they were read. */
   readonly documents: readonly Document[];
+  /** The same objects, each in its namespace. */
+  readonly placed: readonly Document[];
   /** The namespace of objects that name none. */
   readonly namespace: string | undefined;
   readonly set: ObjectSet;
@@ -167,7 +176,15 @@ async function readSet(
   refuseDuplicates(set);
   const skipped = skippedOf(inputs, read);
   const unsent = typesBeside(inputs, read);
-  return { inputs: { ...inputs, sources }, documents: read, namespace, set, skipped, unsent };
+  return {
+    inputs: { ...inputs, sources },
+    documents: read,
+    placed: documents,
+    namespace,
+    set,
+    skipped,
+    unsent,
+  };
 }
 
 /** The files that the server judges. Those that were passed over here are not sent, because the server would read them. */
@@ -248,6 +265,15 @@ function requestOf(args: Args, { inputs: { sources }, namespace, set: { digest }
     ...(failOn === undefined ? {} : { failOn }),
     files: sources.map(({ name, bytes }) => ({ name, content: Buffer.from(bytes).toString('base64') })),
   };
+}
+
+function bundleOf(
+  { decision, record, statements }: Answer,
+  { set, placed }: ReadSet,
+): ChangeFiles | undefined {
+  if (decision.verdict !== 'allow') return undefined;
+  const bytes = Buffer.from(`${JSON.stringify(record)}\n`);
+  return changeFilesOf({ listing: set.listing, documents: placed, record: bytes, statements });
 }
 
 /** Room for a statement of 256 KiB in base64, with its proof. */

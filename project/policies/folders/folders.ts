@@ -158,7 +158,8 @@ async function loadTogether(
   );
   said.notes.push(...beside.notes);
   const stated: Record<string, unknown> = Object.assign({}, ...body.map((extra) => extra.parameters));
-  const facts = { parameters: { ...flags, ...stated }, stated, data: beside.data, takesFlags };
+  const texts = own.map(({ text }) => text);
+  const facts = { texts, parameters: { ...flags, ...stated }, stated, data: beside.data, takesFlags };
   return { policy: await load(compiled, { name, revision: '', ...facts }, request, tools), takesFlags };
 }
 

@@ -36,6 +36,7 @@ const checksOf = (): Checks => ({
   parts: { environments: new Map(), customKinds: [] },
   rules: { environments: new Map(), issuers: [] },
   whoAsks: () => undefined,
+  statementsBehind: () => [],
 });
 const refusal = new EngineError('BUNDLE_ROLLBACK', 'older');
 

@@ -15,6 +15,7 @@ afterAll(stopAll);
 const serviceOf = (check: CheckService['check']): CheckService => ({
   rules: () => ({ environments: new Map([['open', 'any']]), issuers: [] }),
   whoAsks: () => undefined,
+  statementsBehind: () => [],
   uses: memoryUses(),
   record: async () => ({}),
   check,

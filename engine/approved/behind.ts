@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Selects the signed statements that a decision rests on. The selection verifies nothing: an id is the digest of a statement.
+import { at } from '../../attest/members.ts';
+import { claimedBy } from '../people/claimed.ts';
+import { statementId } from '../people/statement.ts';
+import type { DecisionPredicate } from '../record/predicate.ts';
+import type { Judgement } from '../review/change.ts';
+
+/** The ids of the approvals, waivers and break-glass statements that a decision names. */
+export type RestsOn = ReadonlySet<string>;
+
+export const restsOnDecision = ({
+  decision,
+  approvalRule,
+}: Pick<Judgement, 'decision' | 'approvalRule'>): RestsOn =>
+  new Set([
+    ...(approvalRule?.got ?? []).map(({ digest }) => digest),
+    ...decision.findings.flatMap(({ waiver }) => waiver ?? []),
+  ]);
+
+export const restsOnRecord = ({ findings, approvalRule }: DecisionPredicate): RestsOn =>
+  new Set([
+    ...(approvalRule?.got ?? []).map(({ digest }) => digest.sha256),
+    ...findings.flatMap(({ waiver }) => waiver ?? []),
+  ]);
+
+/** What the selection needs to know of a file. */
+interface Claim {
+  readonly id: string;
+  /** The waiver that this statement approves. */
+  readonly waiver: unknown;
+  /** The environment and incident of a break-glass. */
+  readonly incident: string | undefined;
+}
+
+/** A server selects from the same files for each of its bundles. */
+const claims = new WeakMap<Uint8Array, Claim | undefined>();
+
+function claimOf(bytes: Uint8Array): Claim | undefined {
+  if (claims.has(bytes)) return claims.get(bytes);
+  const claimed = claimedBy(bytes);
+  const { kind, predicate, environment, subject } = claimed ?? {};
+  const claim = claimed && {
+    id: statementId(claimed.payload),
+    waiver: kind === 'approval' && at(predicate, 'role') === 'waiver' ? subject : undefined,
+    incident: kind === 'break-glass' ? JSON.stringify([environment, at(predicate, 'incident')]) : undefined,
+  };
+  claims.set(bytes, claim);
+  return claim;
+}
+
+/** The id of the statement in a file; undefined if it has none. */
+export const idOfFile = ({ bytes }: { readonly bytes: Uint8Array }): string | undefined => claimOf(bytes)?.id;
+
+/** The named statements, the approvals of the named waivers, and the other signatures in the quorum of a named break-glass. */
+export function statementsBehind<File extends { readonly bytes: Uint8Array }>(
+  ids: RestsOn,
+  files: readonly File[],
+): readonly File[] {
+  if (ids.size === 0) return [];
+  const claimed = files.flatMap((file) => {
+    const claim = claimOf(file.bytes);
+    return claim === undefined ? [] : [{ file, ...claim }];
+  });
+  const incidents = new Set(claimed.flatMap(({ id, incident }) => (ids.has(id) ? (incident ?? []) : [])));
+  return claimed
+    .filter(
+      ({ id, waiver, incident = '' }) => ids.has(id) || ids.has(String(waiver)) || incidents.has(incident),
+    )
+    .map(({ file }) => file);
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// Adds the application and the revision of a checked set to its judgement, for the record.
+import { member, textMember } from '../manifest/index.ts';
+import type { Judgement, Revision } from './change.ts';
+
+export const APPLICATION = /^[A-Za-z0-9][\w./-]{0,127}$/;
+export const REVISION = /^[^\p{Cc}]{1,256}$/u;
+export const COMMIT = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
+
+/** What the caller of a check says about a change. None of it is proved. */
+export interface StatedChange {
+  readonly application?: string;
+  readonly revision?: string;
+  /** The commit of the Git checkout. An id token takes precedence. */
+  readonly checkout?: string;
+  /** Set if a change bundle is wanted. */
+  readonly bundle?: true;
+}
+
+/** A record gets these members only if they are asked for, so that earlier versions can read all other records. */
+export function withStated(judgement: Judgement, stated: StatedChange): Judgement {
+  const { application } = stated;
+  const revision = revisionOf(judgement, stated);
+  return { ...judgement, ...(application !== undefined && { application }), ...(revision && { revision }) };
+}
+
+function revisionOf(
+  { proved }: Judgement,
+  { revision, checkout, bundle }: StatedChange,
+): Revision | undefined {
+  const commits = (proved?.oidc ?? []).map((token) => textMember(member(token, 'norm'), 'sha') ?? '');
+  const verified = commits.find((commit) => COMMIT.test(commit));
+  const id = revision ?? (bundle === true ? (verified ?? checkout) : undefined);
+  if (id === undefined) return undefined;
+  return {
+    system: COMMIT.test(id) ? 'git' : 'revision',
+    id,
+    trust: id === verified ? 'verified' : 'asserted',
+  };
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes the change bundle of a recorded check.
+import { AttestError } from '../../attest/error.ts';
+import type { SigstoreBundle } from '../../attest/index.ts';
+import {
+  type ChangeFiles,
+  changeFilesOf,
+  type RestsOn,
+  restsOnDecision,
+  statementsBehind,
+} from '../../engine/approved/index.ts';
+import type { Judgement } from '../../engine/index.ts';
+import type { Document } from '../../engine/manifest/index.ts';
+import { type Found, statementsFolder } from '../people/standing.ts';
+import { statementFiles } from '../people/statements.ts';
+
+/** A recorded check. */
+export interface RecordedCheck {
+  readonly judgement: Judgement;
+  /** The judged objects, each in its namespace. */
+  readonly documents: readonly Document[];
+  readonly record: SigstoreBundle;
+  /** Signed statements. Only those that the decision rests on are taken. */
+  readonly statements: readonly { readonly bytes: Uint8Array }[];
+}
+
+/**
+ * Makes the files of a change bundle. Returns undefined unless the verdict is allow.
+ * @throws {AttestError} LEDGER_UNAVAILABLE if the record has no proof yet
+ * @throws {EngineError} INPUT_SHAPE
+ */
+export function changeOf({
+  judgement,
+  documents,
+  record,
+  statements,
+}: RecordedCheck): ChangeFiles | undefined {
+  if (judgement.decision.verdict !== 'allow') return undefined;
+  if (record.verificationMaterial.tlogEntries.length === 0)
+    throw new AttestError(
+      'LEDGER_UNAVAILABLE',
+      'no change bundle was written: the record waits in the spool and has no proof yet',
+      {
+        hint: 'check again when the ledger is available',
+      },
+    );
+  return changeFilesOf({
+    listing: judgement.set.listing,
+    documents,
+    record: Buffer.from(`${JSON.stringify(record)}\n`),
+    statements: statementsBehind(restsOnDecision(judgement), statements).map(({ bytes }) => bytes),
+  });
+}
+
+/**
+ * Reads the statements that a decision rests on from the Project's folder and from further folders.
+ * @throws {EngineError} INPUT_UNREADABLE | INPUT_TOO_LARGE
+ */
+export function readBehind(
+  ids: RestsOn,
+  found: Found | undefined,
+  folders: readonly string[] = [],
+): readonly { readonly bytes: Uint8Array }[] {
+  if (ids.size === 0) return [];
+  const own = found && statementsFolder(found);
+  const files = [...(own === undefined ? [] : [own]), ...folders].flatMap((folder) =>
+    statementFiles(folder, false),
+  );
+  return statementsBehind(ids, files);
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies a change bundle against a Project, without a network. A server repeats this at each poll, so the results that depend only on
+// the files and the Project are kept for as long as the caller keeps those.
+import type { Trust } from '../../attest/trust/index.ts';
+import { contentOf, noBundle, RECORD_FILE } from '../../engine/approved/files.ts';
+import {
+  type ApprovedSet,
+  type ChangeFiles,
+  claimedRecord,
+  type Refusal,
+  restsOnRecord,
+  statementsBehind,
+} from '../../engine/approved/index.ts';
+import { decisionRefusal, earlyRefusal, isRefusal, provedDecision } from '../../engine/approved/record.ts';
+import { type Known, undeliveredIn } from '../../engine/approved/revoked.ts';
+import { approvedSet, type ClaimedChange, environmentOf, refusedSet } from '../../engine/approved/verify.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import type { PolicyReference } from '../../engine/decide/decision.ts';
+import { gather, type StatementFile } from '../../engine/people/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { type Found, provedFile, trustOf } from '../people/standing.ts';
+
+/** What a change bundle is verified against. */
+export interface ChangeQuestion {
+  readonly found: Found;
+  /** The environments that the caller accepts bundles for. */
+  readonly environments: readonly Environment[];
+  readonly cluster?: string | undefined;
+  /** The policies in force, by environment. */
+  readonly policies: ReadonlyMap<string, readonly PolicyReference[]>;
+  /** All known statements and revoking records. Bundles that get the same list and time share the work of verifying it. */
+  readonly statements: readonly StatementFile[];
+  readonly now: Date;
+}
+
+/**
+ * Returns the set of a change bundle, with the reason if it does not count. Undefined if the bundle is for another environment.
+ * @throws {EngineError} CHANGE_SHAPE if the files are no change bundle
+ * @throws {AttestError} TRUST_SHAPE | TOKEN_KEYS for faults of the Project
+ */
+export async function verifyChange(
+  files: ChangeFiles,
+  question: ChangeQuestion,
+): Promise<ApprovedSet | undefined> {
+  const {
+    found: { project },
+    cluster,
+    now,
+  } = question;
+  const change = kept(changes, files, () => claimedChange(files));
+  const environment = environmentOf(change, question.environments);
+  if (environment === undefined) return undefined;
+  const { content, claimed } = change;
+  const { trust, decisions } = kept(projects, project, () => ({
+    trust: trustOf(project),
+    decisions: new WeakMap(),
+  }));
+  // The key must have been valid when it signed. A key that has ended since then only keeps the set from starting.
+  const at = new Date(claimed.time ?? now);
+  const decided = kept(decisions, change, () =>
+    provedDecision(content.record, { trust, environment: environment.name, at }),
+  );
+  if (isRefusal(decided)) return refusedSet(change, environment.name, decided);
+  const refusal =
+    unscopedRefusal(decided) ?? decisionRefusal(decided, content, cluster) ?? earlyRefusal(decided, now);
+  if (refusal !== undefined) return refusedSet(change, environment.name, refusal);
+  const own = content.statements.map((file) => ({ ...file, isOwn: false }));
+  const named = statementsBehind(restsOnRecord(decided), [...question.statements, ...own]);
+  const behind = await Promise.all(named.map((file) => provedFile({ ...file, isOwn: false }, project, now)));
+  const known = await knownIn(environment, trust, question);
+  const policies = question.policies.get(environment.name);
+  return approvedSet(change, decided, { project, environment, trust, behind, known, policies, now });
+}
+
+const unscopedRefusal = ({ scope }: DecisionPredicate): Refusal | undefined =>
+  scope.environment === undefined ? { message: 'it names no environment' } : undefined;
+
+function claimedChange(files: ChangeFiles): ClaimedChange {
+  const content = contentOf(files);
+  const claimed = claimedRecord(content.record);
+  if (claimed === undefined) throw noBundle(`${RECORD_FILE} is not a signed record`);
+  return { content, claimed };
+}
+
+const changes = new WeakMap<ChangeFiles, ClaimedChange>();
+const projects = new WeakMap<
+  Project,
+  { readonly trust: Trust; readonly decisions: WeakMap<ClaimedChange, DecisionPredicate | Refusal> }
+>();
+const lists = new WeakMap<
+  readonly StatementFile[],
+  Map<Environment, { readonly at: number; readonly project: Project; readonly known: Promise<Known> }>
+>();
+
+function kept<Key extends object, Value>(cache: WeakMap<Key, Value>, key: Key, make: () => Value): Value {
+  const value = cache.get(key) ?? make();
+  cache.set(key, value);
+  return value;
+}
+
+function knownIn(environment: Environment, trust: Trust, question: ChangeQuestion): Promise<Known> {
+  const {
+    statements,
+    found: { project },
+    now,
+  } = question;
+  const cache = kept(lists, statements, () => new Map());
+  const last = cache.get(environment);
+  if (last?.project === project && last.at === now.getTime()) return last.known;
+  const known = readKnown(environment, trust, question);
+  cache.set(environment, { at: now.getTime(), project, known });
+  return known;
+}
+
+async function readKnown(
+  environment: Environment,
+  trust: Trust,
+  { statements, found: { project }, now }: ChangeQuestion,
+): Promise<Known> {
+  const proved = await Promise.all(statements.map((file) => provedFile(file, project, now)));
+  const { signed, standing } = gather(proved, { project, environment, trust, at: now });
+  const undelivered = undeliveredIn(statements, { trust, environment: environment.name });
+  return { signed, undelivered, unverified: standing.unverified };
+}
