@@ -56,6 +56,7 @@ function newest(): number {
 /** The files for threads. They are in the top folder of dist/, where the code that starts them expects them. */
 const THREADS = {
   rego_worker: 'engine/toolchain/rego/rego_worker.ts',
+  kube_worker: 'engine/toolchain/kube_worker.ts',
   feeder_worker: 'attest/ledger/journal/feeder_worker.ts',
   growing_worker: 'attest/ledger/postgres/growing_worker.ts',
   indexing_worker: 'webhook/recording/indexing_worker.ts',

@@ -31,12 +31,14 @@ export interface Workload {
 
 const NOTHING: Workload = { images: [] };
 
+type Searched = Pick<Document, 'id' | 'value' | 'isReadAsBefore'>;
+
 /**
  * Finds every image that an object runs or mounts, and the places of containers in custom kinds. For kinds of Kubernetes, the order is init
  * containers, containers, ephemeral containers, volumes. For custom kinds, it is the order in the object.
  * @throws {EngineError} INPUT_TOO_LARGE for a custom kind that cannot be searched
  */
-export function workloadOf({ id, value, isReadAsBefore }: Document): Workload {
+export function workloadOf({ id, value, isReadAsBefore }: Searched): Workload {
   if (id === undefined) return NOTHING;
   const group = groupOf(id.apiVersion);
   if (isReadAsBefore === true || BUILT_IN_GROUPS.has(group)) {
@@ -49,7 +51,7 @@ export function workloadOf({ id, value, isReadAsBefore }: Document): Workload {
 }
 
 /** The images that an object runs or mounts, as in {@link workloadOf}. */
-export const imagesOf = (document: Document): readonly Image[] => workloadOf(document).images;
+export const imagesOf = (document: Searched): readonly Image[] => workloadOf(document).images;
 
 function imagesIn(value: JsonValue, path: readonly string[]): readonly Image[] {
   const spec = path.reduce<JsonValue | undefined>(member, value);

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// The fields that the API server assigns. `npm run assigned` finds them on a real API server and writes assigned.json. There each field
+// names one of the checks below, because a client can set most of these fields too.
+import { isIP } from 'node:net';
+import { at, textAt } from '../../attest/members.ts';
+import table from './assigned.json' with { type: 'json' };
+import { kindNameOf } from './free.ts';
+import { type Gap, isBelow, isSameJson, patternOf, type Steps, valueAt } from './gap.ts';
+import { isAddedByAdmission } from './owned.ts';
+import { isDefaultToleration, isFromAnnotation, isLabelKeyTerm, isTokenMount, isTokenVolume } from './pod.ts';
+
+/** A value that only the given object has. */
+export interface Added {
+  readonly value: unknown;
+  readonly steps: Steps;
+  /** The whole given object. */
+  readonly object: unknown;
+  /** Whether the request creates the object. */
+  readonly isNew: boolean;
+}
+
+const spec = (object: unknown, key: string): unknown => at(object, 'spec', key);
+const isBare = (service: unknown): boolean =>
+  spec(service, 'clusterIP') === 'None' && spec(service, 'selector') === undefined;
+const isAddress = (value: unknown): boolean => typeof value === 'string' && isIP(value) !== 0;
+
+/** Whether a value is one that the server could have assigned. */
+export const CHECKS: Readonly<Record<string, (added: Added) => boolean>> = {
+  // The server overwrites or refuses every other value, or the value has no effect.
+  any: () => true,
+  // The value depends on other objects of the cluster, such as the default StorageClass or a LimitRange.
+  'not-sent': ({ object, steps, isNew }) => isNew && isAddedByAdmission(object, steps),
+  // The same for a part of a list or a map that `managedFields` name only as a whole.
+  'whole-not-sent': ({ object, steps, isNew }) => isNew && isAddedByAdmission(object, steps.slice(0, -1)),
+  'own-name': ({ value, object }) => value === textAt(object, 'metadata', 'name'),
+  'own-uid': ({ value, object }) => value === textAt(object, 'metadata', 'uid'),
+  // `None` would make the Service headless.
+  address: ({ value }) => isAddress(value),
+  addresses: ({ value, object }) => isAddress(value) || value === spec(object, 'clusterIP'),
+  'ip-family-policy': ({ value, object }) => value === (isBare(object) ? 'RequireDualStack' : 'SingleStack'),
+  'node-port': ({ object }) => spec(object, 'allocateLoadBalancerNodePorts') !== false,
+  'cpu-target': ({ value }) => value === 80,
+  'namespace-finalizer': ({ value }) => value === 'kubernetes',
+  'not-ready-taint': ({ value }) =>
+    isSameJson(value, { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }),
+  'same-source': ({ object }) => isSameJson(spec(object, 'dataSource'), spec(object, 'dataSourceRef')),
+  'default-account': ({ value }) => value === 'default',
+  'token-volume': ({ value, object }) => isTokenVolume(value, object),
+  'token-mount': ({ value, object }) => isTokenMount(value, object),
+  toleration: ({ value, object, steps, isNew }) =>
+    isDefaultToleration(value) || (isNew && isAddedByAdmission(object, steps.slice(0, -1))),
+  'label-key': ({ value, object, steps }) =>
+    isLabelKeyTerm(value, valueAt(object, steps.slice(0, -3)), object),
+  'from-annotation': ({ object, steps }) =>
+    isFromAnnotation(object, steps, at(object, 'metadata', 'annotations')),
+};
+
+const FIELDS = new Map(
+  Object.entries(table.kinds).map(([kind, fields]) => [
+    kind,
+    Object.entries<string>(fields).map(([pointer, check]) => ({ pattern: patternOf(pointer), check })),
+  ]),
+);
+
+/** Whether the approved object leaves a field open, and the given value is one that the server could have assigned. */
+export function isAssigned(
+  { steps, approved, given, isRepeated }: Gap,
+  object: unknown,
+  isNew: boolean,
+): boolean {
+  if (approved !== undefined || isRepeated) return false;
+  const field = FIELDS.get(kindNameOf(object))?.find(({ pattern }) => isBelow(steps, pattern));
+  return field !== undefined && CHECKS[field.check]?.({ value: given, steps, object, isNew }) === true;
+}

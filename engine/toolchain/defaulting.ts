@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Kubernetes' own defaulting, in a separate thread. The program needs much memory, so the thread ends when it is idle.
+import { EngineError } from '../error.ts';
+import { openProgramThread, type ProgramThread } from './thread.ts';
+
+const FILE = import.meta.url.endsWith('.ts') ? './kube_worker.ts' : './kube_worker.js';
+const IDLE_MS = 10_000;
+const DEADLINE = {
+  leftMs: 120_000,
+  passed: () => new EngineError('TOOLCHAIN_FAILED', 'the program "kube" did not answer within two minutes'),
+};
+
+interface Running {
+  readonly thread: ProgramThread<Uint8Array>;
+  last: Promise<unknown>;
+  waiting: number;
+  idle?: NodeJS.Timeout;
+}
+
+const running = new Map<string, Running>();
+
+function start(directory: string): Running {
+  const file = new URL(FILE, import.meta.url);
+  const thread = openProgramThread<Uint8Array>({ name: 'kube', file, directory, shared: 'kube' });
+  const started = { thread, last: Promise.resolve(), waiting: 0 };
+  running.set(directory, started);
+  return started;
+}
+
+/**
+ * Returns a JSON object with the defaults that the API server adds. Undefined if Kubernetes' types cannot read the object.
+ * Rejects with {EngineError} TOOLCHAIN_FAILED | TOOLCHAIN_DIGEST
+ */
+export async function defaultedByKubernetes(
+  directory: string,
+  object: Uint8Array,
+): Promise<Uint8Array | undefined> {
+  const state = running.get(directory) ?? start(directory);
+  clearTimeout(state.idle);
+  state.waiting++;
+  // A view would take its whole buffer to the thread.
+  const answer = state.last.then(() => state.thread.ask(new Uint8Array(object), DEADLINE));
+  state.last = answer.catch(() => undefined);
+  try {
+    const bytes = await answer;
+    return bytes.length === 0 ? undefined : bytes;
+  } finally {
+    if (--state.waiting === 0) state.idle = setTimeout(() => void endDefaulting(directory), IDLE_MS).unref();
+  }
+}
+
+/** Ends the thread after its last answer. The next request starts a new one. */
+export async function endDefaulting(directory: string): Promise<void> {
+  const state = running.get(directory);
+  if (state === undefined) return;
+  running.delete(directory);
+  await state.last;
+  clearTimeout(state.idle);
+  await state.thread.close();
+}

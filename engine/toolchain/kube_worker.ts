@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+// The thread that runs the program `kube`. It answers with the defaulted object, or with no bytes if Kubernetes cannot read the object.
+import { parentPort, workerData } from 'node:worker_threads';
+import { openKube } from './kube.ts';
+import { compileProgram } from './program.ts';
+import { unhurried } from './rego/tiering.ts';
+import { lazily, replyOf } from './reply.ts';
+
+const { directory }: { readonly directory: string } = workerData;
+const compiled = lazily(() => unhurried(() => compileProgram(directory, 'kube')));
+const kube = openKube(directory);
+
+function defaulted(object: Uint8Array): Uint8Array {
+  compiled();
+  return kube.defaulted(object).object;
+}
+
+parentPort?.on('message', (object: Uint8Array) => parentPort?.postMessage(replyOf(() => defaulted(object))));
