@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the model of the configuration as YAML, with comments for the person who applies it.
-import { type Configuration, FIXED_ANNOTATIONS, webhookOf } from './configuration/model.ts';
+import { type Configuration, FIXED_ANNOTATIONS, firstHookOf, webhookOf } from './configuration/model.ts';
+import type { Hook } from './configuration/protected.ts';
 
 export { JUDGED, type Judged } from './configuration/rules.ts';
 
 /** The ValidatingWebhookConfiguration as YAML. @param caBundle PEM of the CAs that issue the server's certificates */
 export function webhookManifest(configuration: Configuration, caBundle: string): string {
-  const { name, conditions, rules } = configuration;
-  const webhook = webhookOf(configuration, caBundle);
-  const { namespaceSelector, matchConditions, clientConfig } = webhook;
+  const { name, further } = configuration;
+  const entries = [
+    entryOf(configuration, caBundle, firstHookOf(configuration)),
+    ...further.map((hook) => `  # ${hook.why}\n${entryOf(configuration, caBundle, hook)}`),
+  ];
   return `apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
 metadata:
@@ -19,7 +22,14 @@ metadata:
 # If the webhook does not answer, requests are refused. If it cannot be restarted, remove it with
 #   kubectl delete validatingwebhookconfiguration ${name}
 webhooks:
-  - name: ${webhook.name}
+${entries.join('')}`;
+}
+
+function entryOf(configuration: Configuration, caBundle: string, hook: Hook): string {
+  const { selector, conditions, rules } = hook;
+  const webhook = webhookOf(configuration, caBundle, hook);
+  const { matchConditions, clientConfig } = webhook;
+  return `  - name: ${webhook.name}
     admissionReviewVersions: ${flow(webhook.admissionReviewVersions)}
     # A dry run is judged and leaves no record.
     sideEffects: ${webhook.sideEffects}
@@ -27,13 +37,7 @@ webhooks:
     # An object is judged in every API version.
     matchPolicy: ${webhook.matchPolicy}
     timeoutSeconds: ${webhook.timeoutSeconds}
-    # Not judged: ${configuration.exempt.join(', ')}, so that a cluster can recover without the webhook.
-    # No policy applies there, so let only the cluster's administrators write there.
-    # The selector uses a label that only the API server sets. Anybody could exempt a namespace by another label.
-    namespaceSelector:
-      matchExpressions:
-${namespaceSelector.matchExpressions.map((one) => `        - ${flow(one)}`).join('\n')}
-    matchConditions:
+${selector.length === 0 ? '' : selectorOf(configuration, hook)}    matchConditions:
 ${matchConditions.map((one, index) => item(`Not judged: ${conditions[index]?.why}`, one)).join('\n')}
     clientConfig:
 ${block(clientConfig, '      ')}
@@ -41,6 +45,15 @@ ${block(clientConfig, '      ')}
 ${webhook.rules.map((one, index) => item(`${rules[index]?.why}`, one)).join('\n')}
 `;
 }
+
+const selectorOf = ({ exempt }: Configuration, { selector }: Hook): string =>
+  `    # Not judged: ${exempt.join(', ')}, so that a cluster can recover without the webhook.
+    # No policy applies there, so let only the cluster's administrators write there.
+    # The selector uses a label that only the API server sets. Anybody could exempt a namespace by another label.
+    namespaceSelector:
+      matchExpressions:
+${selector.map((one) => `        - ${flow(one)}`).join('\n')}
+`;
 
 const item = (comment: string, value: object): string =>
   `      # ${comment}\n      - ${block(value, '        ').trimStart()}`;

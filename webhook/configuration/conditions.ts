@@ -2,6 +2,7 @@
 // The match conditions of the configuration, in CEL. The API server evaluates them itself, so they hold while the webhook is down.
 // A request reaches the webhook only if all of them are true. An error in one of them refuses the request.
 import { CONTROLLER_MANAGER, OWN_WRITES, type OwnWrite } from '../../engine/cluster/writers.ts';
+import { byUser, IS_UPDATE, list, text, unless } from './cel.ts';
 
 /** One match condition. */
 export interface Condition {
@@ -10,15 +11,6 @@ export interface Condition {
   readonly name: string;
   readonly expression: string;
 }
-
-const text = (value: string): string => `'${value.replaceAll(/['\\]/g, '\\$&')}'`;
-const list = (values: readonly string[]): string => `[${values.map(text).join(', ')}]`;
-
-/** True unless all of the expressions are. */
-const unless = (...expressions: readonly string[]): string => `!(${expressions.join(' && ')})`;
-
-const byUser = (users: readonly string[]): string => `request.userInfo.username in ${list(users)}`;
-const IS_UPDATE = "request.operation == 'UPDATE'";
 
 /** A request leaves out an empty name or namespace. */
 const requestHas = (member: string, value: string | undefined): readonly string[] =>
@@ -124,18 +116,23 @@ export const STATUS_UPDATE: Condition = {
   ),
 };
 
+/** True if an update adds, changes or removes one of some labels. */
+export function changesLabels(keys: readonly string[]): string {
+  const label = (object: string): string =>
+    `(has(${object}.metadata.labels) && k in ${object}.metadata.labels ? [${object}.metadata.labels[k]] : [])`;
+  return `${list(keys)}.exists(k, ${label('object')} != ${label('oldObject')})`;
+}
+
 /**
  * Limits the requests about namespaces to changes of some labels.
  * @param areJudged whether policies judge namespaces themselves. Only writes to their subresources are then limited
  */
 export function namespaceLabels(keys: readonly string[], areJudged: boolean): Condition {
-  const label = (object: string): string =>
-    `(has(${object}.metadata.labels) && k in ${object}.metadata.labels ? [${object}.metadata.labels[k]] : [])`;
   const alternatives = [
     "request.resource.group != ''",
     "request.resource.resource != 'namespaces'",
     ...(areJudged ? ["!has(request.subResource) || request.subResource == ''"] : []),
-    `${list(keys)}.exists(k, ${label('object')} != ${label('oldObject')})`,
+    changesLabels(keys),
   ];
   return {
     why: 'updates of namespaces that keep the labels which choose their environment',

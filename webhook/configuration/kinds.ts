@@ -3,7 +3,7 @@
 import { BUILT_IN_GROUPS } from '../../engine/manifest/custom/family.ts';
 import { kindsOfGroup } from '../../engine/schema/table.ts';
 import { UsageError } from '../../project/usage.ts';
-import { FIXED_RULES, type ResourceRule, WRITES } from './rules.ts';
+import { CHANGES, CLUSTER_RESOURCES, FIXED_RULES, type ResourceRule, WRITES } from './rules.ts';
 
 /** A kind that the webhook should judge. */
 export interface WantedKind {
@@ -78,7 +78,29 @@ const NEVER_RESOURCES: Readonly<Record<string, readonly string[]>> = {
   'storage.k8s.io': ['csinodes', 'csistoragecapacities', 'volumeattachments'],
 };
 
-/** Whether a resource stays outside every configuration. */
+/** The groups and resources (`group/resource`) that stay outside the webhook in protected environments too. */
+export const NEVER_PROTECTED = {
+  groups: [
+    ...NEVER_GROUPS,
+    // Evictions, and reports of scanners.
+    'aquasecurity.github.io',
+    'lifecycle.k8s.io',
+    'reports.kyverno.io',
+  ].sort(),
+  resources: [
+    ...Object.entries(NEVER_RESOURCES).flatMap(([group, some]) => some.map((one) => `${group}/${one}`)),
+    'autoscaling.k8s.io/verticalpodautoscalercheckpoints',
+    'networking.gke.io/servicenetworkendpointgroups',
+    'networking.k8s.aws/policyendpoints',
+  ]
+    .filter((name) => name !== '/secrets')
+    .sort(),
+} as const;
+
+export const isNeverProtected = ({ group, resource }: Omit<KindResource, 'kind'>): boolean =>
+  NEVER_PROTECTED.groups.includes(group) || NEVER_PROTECTED.resources.includes(`${group}/${resource}`);
+
+/** Whether a resource is never sent for the sake of a rule. */
 export const isNeverSent = ({ group, resource }: Omit<KindResource, 'kind'>): boolean =>
   NEVER_GROUPS.has(group) ||
   (Object.hasOwn(NEVER_RESOURCES, group) && NEVER_RESOURCES[group]?.includes(resource) === true);
@@ -135,6 +157,27 @@ export function resolveKinds(wanted: readonly WantedKind[], served: readonly Kin
   };
 }
 
+/** The rules for the built-in resources without a namespace, and for those of some custom kinds. */
+export function clusterRulesOf(
+  wanted: readonly WantedKind[],
+  served: readonly KindResource[],
+): readonly ResourceRule[] {
+  const custom = served.filter(
+    (one) =>
+      !BUILT_IN_GROUPS.has(one.group) &&
+      !isNeverProtected(one) &&
+      wanted.some(({ group = one.group, kind }) => group === one.group && kind === one.kind),
+  );
+  return [...Map.groupBy([...CLUSTER_RESOURCES, ...custom], ({ group }) => group)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map((entry) => ({
+      ...ruleOf(entry),
+      why: 'objects without a namespace',
+      operations: CHANGES,
+      scope: 'Cluster',
+    }));
+}
+
 /** A name without a group means that kind in every group, because a rule that compares only the kind judges all of them. */
 function resourcesOf(
   { kind, group, isKnown }: WantedKind,
@@ -158,7 +201,7 @@ function knownResources(): readonly KindResource[] {
 }
 
 /** This holds for the known kinds only. A CustomResourceDefinition may choose any plural. */
-function pluralOf(kind: string): string {
+export function pluralOf(kind: string): string {
   const name = kind.toLowerCase();
   if (name === 'endpoints') return name;
   return name.endsWith('s') ? `${name}es` : `${name.replace(/([^aeiou])y$/, '$1ie')}s`;
@@ -167,7 +210,7 @@ function pluralOf(kind: string): string {
 const isFixed = ({ group, resource }: KindResource): boolean =>
   FIXED_RULES.some(({ groups, resources }) => groups.includes(group) && resources.includes(resource));
 
-const ruleOf = ([group, some]: readonly [string, readonly KindResource[]]): ResourceRule => ({
+const ruleOf = ([group, some]: readonly [string, readonly Omit<KindResource, 'kind'>[]]): ResourceRule => ({
   why: 'further kinds that the policies judge',
   groups: [group],
   resources: [...new Set(some.map(({ resource }) => resource))].sort(),

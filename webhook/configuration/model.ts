@@ -7,12 +7,20 @@ import {
   STATUS_UPDATE,
   volumeGrowth,
 } from './conditions.ts';
-import { type KindResource, type ResolvedKinds, resolveKinds, type WantedKind } from './kinds.ts';
+import {
+  clusterRulesOf,
+  type KindResource,
+  type ResolvedKinds,
+  resolveKinds,
+  type WantedKind,
+} from './kinds.ts';
+import type { NamespaceLists } from './places.ts';
+import { type Hook, notExempt, protectionOf, WEBHOOK_NAME } from './protected.ts';
 import { FIXED_RULES, type ResourceRule } from './rules.ts';
 import type { PolicyScope } from './scope.ts';
 import { addressOf, type ClientAddress, type Target } from './target.ts';
 
-export const WEBHOOK_NAME = 'admit.countersign.dev';
+export { WEBHOOK_NAME };
 export const CONFIGURATIONS = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
 
 /** Without it, AKS keeps adding to the `namespaceSelector` of every webhook. */
@@ -42,6 +50,8 @@ export interface Configuration extends Omit<ResolvedKinds, 'rules'> {
   readonly exempt: readonly string[];
   readonly conditions: readonly Condition[];
   readonly rules: readonly ResourceRule[];
+  /** The webhooks after the first one. Empty if no environment is protected. */
+  readonly further: readonly Hook[];
 }
 
 /** The subresources can change labels too. */
@@ -61,6 +71,7 @@ export function configurationOf(
   settings: ConfigurationSettings,
   scope: PolicyScope,
   served: readonly KindResource[],
+  lists: NamespaceLists = new Map(),
 ): Configuration {
   const { rules, unknown, refused } = resolveKinds([...scope.kinds, ...settings.kinds], served);
   const exempt = [...new Set(['kube-system', ...settings.exempt])];
@@ -68,6 +79,19 @@ export function configurationOf(
   const areJudged = rules.some(
     ({ groups, resources }) => groups.includes('') && resources.includes('namespaces'),
   );
+  const sent = [...FIXED_RULES, ...rules, ...(hasLabels ? [NAMESPACE_UPDATES] : [])];
+  const { environments = [], clusterKinds } = scope.protection ?? {};
+  const clusterRules =
+    clusterKinds === undefined ? [] : clusterRulesOf([...clusterKinds, ...settings.kinds], served);
+  const { namespaceLabels: labels } = scope;
+  const protection = protectionOf({
+    environments,
+    lists,
+    exempt,
+    sent,
+    namespaceLabels: labels,
+    clusterRules,
+  });
   return {
     name: settings.name,
     address: addressOf(settings.target),
@@ -78,40 +102,57 @@ export function configurationOf(
       volumeGrowth(exempt),
       ...(rules.length > 0 ? [STATUS_UPDATE] : []),
       ...(hasLabels ? [namespaceLabels(scope.namespaceLabels, areJudged)] : []),
+      ...protection.conditions,
     ],
-    rules: [...FIXED_RULES, ...rules, ...(hasLabels ? [NAMESPACE_UPDATES] : [])],
+    rules: sent,
+    further: protection.hooks,
     unknown,
     refused,
   };
 }
 
+/** The first webhook, which every configuration has. */
+export const firstHookOf = ({ exempt, conditions, rules }: Configuration): Hook => ({
+  why: 'The requests that rules judge.',
+  name: WEBHOOK_NAME,
+  selector: [notExempt(exempt)],
+  conditions,
+  rules,
+});
+
+/** All entries of `webhooks`. */
+export const webhooksOf = (configuration: Configuration, caBundle: string) =>
+  [firstHookOf(configuration), ...configuration.further].map((hook) =>
+    webhookOf(configuration, caBundle, hook),
+  );
+
 /**
- * The only entry of `webhooks`, with every default that the API server would add, so that it can be compared with a stored one.
+ * One entry of `webhooks`, with every default that the API server would add, so that it can be compared with a stored one.
  * @see https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
  */
 export function webhookOf(
-  { address, timeoutSeconds, exempt, conditions, rules }: Configuration,
+  configuration: Configuration,
   caBundle: string,
+  { name, selector, conditions, rules }: Hook = firstHookOf(configuration),
 ) {
+  const { address, timeoutSeconds } = configuration;
   return {
-    name: WEBHOOK_NAME,
+    name,
     admissionReviewVersions: ['v1'],
     sideEffects: 'NoneOnDryRun',
     failurePolicy: 'Fail',
     matchPolicy: 'Equivalent',
     timeoutSeconds,
-    namespaceSelector: {
-      matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: exempt }],
-    },
+    namespaceSelector: selector.length === 0 ? {} : { matchExpressions: selector },
     objectSelector: {},
     matchConditions: conditions.map(({ name, expression }) => ({ name, expression })),
     clientConfig: { ...address, caBundle: Buffer.from(caBundle).toString('base64') },
-    rules: rules.map(({ groups, resources, operations }) => ({
+    rules: rules.map(({ groups, resources, operations, scope = '*' }) => ({
       apiGroups: groups,
       apiVersions: ['*'],
       resources,
       operations,
-      scope: '*',
+      scope,
     })),
   };
 }

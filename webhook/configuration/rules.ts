@@ -8,11 +8,14 @@ export interface ResourceRule {
   readonly groups: readonly string[];
   readonly resources: readonly string[];
   readonly operations: readonly string[];
+  /** Default: objects with and without a namespace. */
+  readonly scope?: 'Namespaced' | 'Cluster';
   /** Kinds of third-party operators. An audit does not list them and requires no rights on them. */
   readonly isCustom?: true;
 }
 
 export const WRITES = ['CREATE', 'UPDATE'] as const;
+export const CHANGES = [...WRITES, 'DELETE'] as const;
 
 // The resources are listed one by one. With "*/*", leases, events, node status and the webhook's own configuration would depend on the
 // webhook, and a cluster could not recover while the webhook is down. Left out on purpose:
@@ -118,3 +121,15 @@ export const JUDGED: readonly Judged[] = FIXED_RULES.filter(
     resources.filter((resource) => !resource.includes('/')).map((resource) => ({ group, resource })),
   ),
 );
+
+/** The built-in resources without a namespace that a protected `clusterScoped` environment covers. */
+export const CLUSTER_RESOURCES: readonly Judged[] = Object.entries({
+  '': ['persistentvolumes'],
+  'apiextensions.k8s.io': ['customresourcedefinitions'],
+  'networking.k8s.io': ['ingressclasses'],
+  'node.k8s.io': ['runtimeclasses'],
+  'rbac.authorization.k8s.io': ['clusterrolebindings', 'clusterroles'],
+  'resource.k8s.io': ['deviceclasses', 'devicetaintrules'],
+  'scheduling.k8s.io': ['priorityclasses'],
+  'storage.k8s.io': ['csidrivers', 'storageclasses', 'volumeattributesclasses'],
+}).flatMap(([group, resources]) => resources.map((resource) => ({ group, resource })));

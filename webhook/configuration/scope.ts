@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives from the policies and the Project what the webhook must be asked about, besides the fixed rules.
+import { isProtected } from '../../engine/context/delivery.ts';
 import { selectorKeys } from '../../engine/context/namespaces.ts';
-import type { Project } from '../../engine/context/project.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import { BUILT_IN_GROUPS } from '../../engine/manifest/custom/family.ts';
 import type { JudgeParts, PackedRules } from '../../engine/review/packed.ts';
 import { kindOfRule, type WantedKind } from './kinds.ts';
 
@@ -10,6 +12,16 @@ export interface PolicyScope {
   readonly kinds: readonly WantedKind[];
   /** The sorted keys of the namespace labels that choose an environment. */
   readonly namespaceLabels: readonly string[];
+  /** Absent if no environment is protected. */
+  readonly protection?: Protection;
+}
+
+/** The parts of a Project that decide which further requests its protected environments need. */
+export interface Protection {
+  /** All environments of the cluster, because one that is not protected may take a namespace from one that is. */
+  readonly environments: readonly Environment[];
+  /** The custom kinds that may exist without a namespace. Undefined if such objects are not protected. */
+  readonly clusterKinds: readonly WantedKind[] | undefined;
 }
 
 /** Workloads of operators that hold a pod template, and whose controllers leave it alone. rules.ts says why that matters. */
@@ -30,8 +42,13 @@ const WORKLOADS: readonly WantedKind[] = [
  * Collects the kinds from all their sources. A new source is a new line in the list.
  * @param parts the loaded policies; undefined if there are none
  * @param started the Project at the start. It counts if one environment judges every request
+ * @param approved the kinds of the approved sets
  */
-export function scopeOf(parts: JudgeParts | undefined, started: Project | undefined): PolicyScope {
+export function scopeOf(
+  parts: JudgeParts | undefined,
+  started: Project | undefined,
+  approved: readonly WantedKind[] = [],
+): PolicyScope {
   const mapping = parts !== undefined && 'project' in parts ? parts.project : undefined;
   const kinds = [
     ...ruleSetsOf(parts).flatMap(kindsOfRules),
@@ -39,8 +56,40 @@ export function scopeOf(parts: JudgeParts | undefined, started: Project | undefi
     ...WORKLOADS,
   ];
   const selecting = parts === undefined ? started : mapping;
-  return { kinds, namespaceLabels: selecting === undefined ? [] : selectorKeys(selecting) };
+  const namespaceLabels = selecting === undefined ? [] : selectorKeys(selecting);
+  const environments = selecting?.environments ?? onlyEnvironment(parts, started);
+  if (!environments.some(isProtected)) return { kinds, namespaceLabels };
+  const clusterKinds = environments.some((one) => one.clusterScoped === true && isProtected(one))
+    ? [
+        ...kindsOfProject(mapping ?? started),
+        ...approved.filter(({ group = '' }) => !BUILT_IN_GROUPS.has(group)),
+      ]
+    : undefined;
+  return { kinds, namespaceLabels, protection: { environments, clusterKinds } };
 }
+
+/** With `serve --env`, that environment has every namespace and the objects without one. */
+function onlyEnvironment(
+  parts: JudgeParts | undefined,
+  started: Project | undefined,
+): readonly Environment[] {
+  const name = parts !== undefined && 'rules' in parts ? parts.rules.environment?.name : undefined;
+  return (started?.environments ?? [])
+    .filter((one) => one.name === name)
+    .map(({ namespaceSelector: _selector, namespacesFrom: _list, ...one }) => ({
+      ...one,
+      namespaces: ['*'],
+      clusterScoped: true,
+    }));
+}
+
+const kindsOfProject = ({ customKinds = [], derived = [] }: Partial<Project> = {}): readonly WantedKind[] => [
+  ...customKinds.filter(({ scope }) => scope === 'Cluster').map(({ group, kind }) => ({ group, kind })),
+  ...derived
+    .flatMap(({ kinds, owner }) => [...kinds, ...(owner === undefined ? [] : [owner])])
+    .map((name) => name.split('/'))
+    .flatMap(([group = '', kind]) => (kind === undefined ? [] : [{ group, kind }])),
+];
 
 function ruleSetsOf(parts: JudgeParts | undefined): readonly PackedRules[] {
   if (parts === undefined) return [];

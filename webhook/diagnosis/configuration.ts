@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { at, isRecord, listAt, textAt, textsAt } from '../../attest/members.ts';
 import { isOwnCondition } from '../configuration/conditions.ts';
 import type { Configuration } from '../configuration/model.ts';
+import { isNotASync } from '../configuration/sync.ts';
 import { DAY_MS } from '../identity.ts';
 import { ANNOTATIONS, type StoredConfiguration } from '../registration/stored.ts';
 import { about, type Diagnosis, listed } from './diagnosis.ts';
@@ -102,7 +103,9 @@ export function bypassesOf(webhook: unknown): readonly string[] {
   const selects =
     Object.keys(isRecord(labels) ? labels : {}).length + listAt(selector, 'matchExpressions').length > 0;
   const foreign = listAt(webhook, 'matchConditions').filter(
-    (one) => !isOwnCondition(textAt(one, 'expression') ?? '', exemptOf(webhook)),
+    (one) =>
+      !isOwnCondition(textAt(one, 'expression') ?? '', exemptOf(webhook)) &&
+      !isNotASync(textAt(one, 'expression') ?? ''),
   );
   return [
     ...(selects ? ['an objectSelector'] : []),

@@ -4,6 +4,7 @@ import { at, textAt } from '../../attest/members.ts';
 import type { Project } from '../../engine/context/project.ts';
 import type { JudgeParts } from '../../engine/review/packed.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
+import { readLists } from '../configuration/lists.ts';
 import { configurationOf } from '../configuration/model.ts';
 import { scopeOf } from '../configuration/scope.ts';
 import { WebhookError } from '../error.ts';
@@ -14,6 +15,7 @@ import { about, type Diagnosis, type Subject } from './diagnosis.ts';
 import { namespacesOf } from './namespaces.ts';
 import { type Api, allAt, labelsOf, nameOf, selects } from './objects.ts';
 import { probe } from './probe.ts';
+import { protectedOf } from './protected.ts';
 import {
   claimsOf,
   databaseOf,
@@ -64,7 +66,10 @@ async function examineRules(
     exempt: exemptOf(stored.webhooks[0]),
     kinds: [],
   };
-  return rulesOf(stored, configurationOf(settings, scopeOf(parts, project), await discoverKinds(api)));
+  const scope = scopeOf(parts, project);
+  const lists = await readLists(api, scope.protection?.environments);
+  const wanted = configurationOf(settings, scope, await discoverKinds(api), lists);
+  return [...rulesOf(stored, wanted), ...protectedOf(stored, wanted)];
 }
 
 /** Examines the way from the API server to a stored record. */

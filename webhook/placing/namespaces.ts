@@ -29,7 +29,7 @@ export const labelsOf = (object: unknown): Labels =>
   );
 
 /** The names and patterns in a ConfigMap. Lines, commas, and lists of YAML or JSON are all accepted. Undefined if the key is missing. */
-function namesIn(configMap: unknown): readonly string[] | undefined {
+export function namesIn(configMap: unknown): readonly string[] | undefined {
   const text = at(configMap, 'data', 'namespaces');
   if (typeof text !== 'string') return undefined;
   return text

@@ -9,8 +9,9 @@ import {
   type Configuration,
   type ConfigurationSettings,
   configurationOf,
-  webhookOf,
+  webhooksOf,
 } from '../configuration/model.ts';
+import type { NamespaceLists } from '../configuration/places.ts';
 import type { PolicyScope } from '../configuration/scope.ts';
 import { addressOf, type Target } from '../configuration/target.ts';
 import type { Log, LogEvent } from '../log.ts';
@@ -34,6 +35,7 @@ export interface KeeperOptions {
 export interface Loaded {
   readonly scope: PolicyScope;
   readonly authorities: Authorities;
+  readonly lists: NamespaceLists;
   /** The public key of the records, in PEM. */
   readonly recordKey: string;
 }
@@ -70,10 +72,10 @@ export function openKeeper(options: KeeperOptions): Keeper {
     isDeepStrictEqual(kept, sent) || isDeepStrictEqual({ sent, kept }, written);
 
   /** Asks for the cluster's kinds before each write, so that a replica never removes a kind that another one has just found. */
-  async function wanted(stored: StoredConfiguration, { scope, authorities }: Loaded) {
+  async function wanted(stored: StoredConfiguration, { scope, authorities, lists }: Loaded) {
     const built = (kinds: readonly KindResource[]) => {
-      const configuration = configurationOf(settings, scope, kinds);
-      return { configuration, webhooks: [webhookOf(configuration, bundleOf(authorities))] };
+      const configuration = configurationOf(settings, scope, kinds, lists);
+      return { configuration, webhooks: webhooksOf(configuration, bundleOf(authorities)) };
     };
     const known =
       served !== undefined && elapsedMs() - served.atMs < DISCOVERY_MS ? built(served.kinds) : undefined;
@@ -150,15 +152,16 @@ const callsAnother = ({ webhooks }: StoredConfiguration, target: Target): boolea
     isDeepStrictEqual(at(webhooks[0], 'clientConfig', member), own),
   );
 
-/** The digest leaves out the content of the Secret and the kinds of the cluster, because replicas learn of both at different moments. */
+/** The digest leaves out the content of the Secret, and the kinds and lists of the cluster, because replicas learn of them at different moments. */
 function wishOf({ settings, secret }: KeeperOptions, { scope, authorities, recordKey }: Loaded): string {
   const configuration = configurationOf(settings, scope, []);
   const kinds = new Set(
-    [...scope.kinds, ...settings.kinds].map(
+    [...scope.kinds, ...settings.kinds, ...(scope.protection?.clusterKinds ?? [])].map(
       ({ kind, group, isKnown }) => `${kind}.${group ?? (isKnown ? '' : '*')}`,
     ),
   );
-  const facts = [webhookOf(configuration, secret ?? bundleOf(authorities)), [...kinds].sort(), recordKey];
+  const [first, ...further] = webhooksOf(configuration, secret ?? bundleOf(authorities));
+  const facts = [first, [...kinds].sort(), recordKey, ...further];
   return hash('sha256', JSON.stringify(facts), 'hex').slice(0, 16);
 }
 

@@ -3,6 +3,7 @@
 import type { ServingCertificate } from '../certificate.ts';
 import type { ClusterApi } from '../cluster/index.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
+import { readLists } from '../configuration/lists.ts';
 import type { ConfigurationSettings } from '../configuration/model.ts';
 import { WebhookError } from '../error.ts';
 import type { Gauges } from '../gauges.ts';
@@ -26,7 +27,7 @@ export interface PassOptions extends Omit<KeeperOptions, 'settings' | 'discover'
   readonly server: RegisteredServer;
   readonly certificates: Certificates;
   /** Undefined until policies are loaded. */
-  readonly loaded: () => Omit<Loaded, 'authorities'> | undefined;
+  readonly loaded: () => Omit<Loaded, 'authorities' | 'lists'> | undefined;
 }
 
 /** A Service sends requests to a pod only after its next readiness probe. Until then, a new webhook would refuse every request. */
@@ -89,7 +90,8 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
     if (stored === undefined) return onMissing(settings.name);
     say(undefined);
     if (!isReachable(stored, readyMs)) return 'waiting';
-    const progress = await keeper(stored, { ...loaded, authorities });
+    const lists = await readLists(api, loaded.scope.protection?.environments);
+    const progress = await keeper(stored, { ...loaded, authorities, lists });
     const isChanging = (authorities.next ?? authorities.previous) !== undefined;
     return progress === 'settled' && isChanging ? 'waiting' : progress;
   };

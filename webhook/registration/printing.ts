@@ -6,6 +6,7 @@ import type { Host, Teller } from '../../project/host.ts';
 import { bundleOf, ensureCertificate } from '../certificate.ts';
 import type { Connection } from '../cluster/index.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
+import { readLists } from '../configuration/lists.ts';
 import { type ConfigurationSettings, configurationOf } from '../configuration/model.ts';
 import { scopeOf } from '../configuration/scope.ts';
 import { webhookManifest } from '../manifest.ts';
@@ -28,7 +29,16 @@ export interface PrintRequest {
 export async function printedConfiguration(request: PrintRequest, system: Host & Teller): Promise<string> {
   const { settings, parts, project, connection } = request;
   const served = connection === undefined ? [] : await discoverKinds(connection.api);
-  const configuration = configurationOf(settings, scopeOf(parts, project), served);
+  const scope = scopeOf(parts, project);
+  const environments = scope.protection?.environments ?? [];
+  const lists = connection === undefined ? new Map() : await readLists(connection.api, environments);
+  const configuration = configurationOf(settings, scope, served, lists);
+  for (const { name, namespacesFrom } of environments)
+    if (namespacesFrom !== undefined)
+      system.warn(
+        `the list of environment ${JSON.stringify(name)} decides which namespaces send their Secrets and deletions`,
+        'start the server with --register, or print the configuration with --kubeconfig FILE after each change of the list',
+      );
   if (configuration.unknown.length > 0)
     system.warn(
       `the configuration leaves out kinds whose resources are unknown: ${configuration.unknown.join(', ')}`,

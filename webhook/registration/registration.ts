@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Puts the parts together for one server: where its keys and certificate come from, and what it keeps current in the cluster.
 import type { Project } from '../../engine/context/project.ts';
-import type { JudgeParts } from '../../engine/review/packed.ts';
 import type { Host, Teller } from '../../project/host.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
@@ -14,7 +13,6 @@ import {
 } from '../certificate.ts';
 import { type Connection, openWatch } from '../cluster/index.ts';
 import { CONFIGURATIONS, type ConfigurationSettings } from '../configuration/model.ts';
-import { type PolicyScope, scopeOf } from '../configuration/scope.ts';
 import { failureEvent, failureOf, type Log } from '../log.ts';
 import { type Certificates, openCertificates } from './certificates.ts';
 import { once, type Progress } from './keeper.ts';
@@ -24,6 +22,7 @@ import { openPass, type RegisteredServer } from './pass.ts';
 import { openSecret } from './secret.ts';
 import { secretStore } from './secret_store.ts';
 import { folderStore } from './store.ts';
+import { openWanted, type Wanted } from './wanted.ts';
 
 /** What a server keeps in its cluster. */
 export interface RegistrationSettings {
@@ -51,9 +50,7 @@ export interface RegistrationFrame {
 }
 
 /** A server calls these functions in this order. */
-export interface Registration {
-  /** Takes the policies after each load. */
-  use(parts: JudgeParts): void;
+export interface Registration extends Pick<Wanted, 'use' | 'useKinds' | 'isSent'> {
   /** Opens the ledger with the record key. */
   withKeys<T>(open: (key: OpenedKey) => Promise<T>): Promise<T>;
   /** The current certificate. Rejects with {WebhookError} STATE_UNUSABLE | HOST_NAME | CLUSTER_* */
@@ -68,7 +65,7 @@ export function openRegistration(frame: RegistrationFrame): Registration {
   if (registration !== undefined && connection !== undefined)
     return inCluster(frame, registration, connection);
   return {
-    use: () => undefined,
+    ...openWanted({ project: frame.project, exempt: connection ? [connection.namespace] : [] }),
     withKeys: async (open) => open(await frame.key()),
     certify: () =>
       ensureCertificate({ directory: ledger.state, names: [frame.host, ...frame.names], now: system.now() }),
@@ -91,10 +88,14 @@ function inCluster(
   const store = secret
     ? secretStore({ secret, replica, directory, ...world })
     : folderStore(directory, world.now);
-  let scope: PolicyScope | undefined;
   let recordKey = '';
   let certificates: Certificates | undefined;
   let loop: Loop | undefined;
+  const wanted = openWanted({
+    project: frame.project,
+    exempt: configuration?.exempt ?? [connection.namespace],
+    keeping: configuration && { api, log: world.log, onChange: () => loop?.wake() },
+  });
 
   async function firstCertificates(): Promise<Certificates> {
     const hosts = await hostsIn(directory, [frame.host, ...frame.names]);
@@ -110,7 +111,10 @@ function inCluster(
 
   function start(server: RegisteredServer): () => Promise<void> {
     if (certificates === undefined) throw new Error('certify must be called before start');
-    const loaded = () => scope && { scope, recordKey };
+    const loaded = () => {
+      const scope = wanted.scope();
+      return scope && { scope, recordKey };
+    };
     let isCurrent = false;
     const onCompared = (result: boolean): void => {
       isCurrent = result;
@@ -149,16 +153,13 @@ function inCluster(
     );
     loop = started;
     return async () => {
-      await Promise.all([started.stop(), ...watches.map((watch) => watch.stop())]);
+      await Promise.all([started.stop(), wanted.stop(), ...watches.map((watch) => watch.stop())]);
       await briefly(store.leave());
     };
   }
 
   return {
-    use: (parts) => {
-      scope = scopeOf(parts, frame.project);
-      loop?.wake();
-    },
+    ...wanted,
     withKeys: async (open) => {
       const key = keys === undefined || settings.hasOwnKey ? await frame.key() : await keys.recordKey();
       recordKey = key.signer.publicKeyPem;
