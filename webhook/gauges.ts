@@ -16,6 +16,8 @@ export const GAUGES = {
   ledger_lag_records: ['Records that have not reached this stage yet.', 'stage'],
   ledger_lag_seconds: ['How long the oldest of these records has waited.', 'stage'],
   registration_ok: ['1 while the webhook configuration is as the server wants it.'],
+  coverage_gap_open: ['1 while the webhook configuration is missing, switched off or altered.'],
+  coverage_gap_timestamp_seconds: ['When this replica last reported a coverage gap of this cause.', 'cause'],
   watch_age_seconds: ['Time since the API server last confirmed the objects of a watch.', 'watch'],
   audit_leader: ['1 on the replica that runs the audits.'],
   audit_last_success_timestamp_seconds: ['When the last complete audit ended.'],

@@ -19,6 +19,7 @@
 // - `connections/` tracks open requests, so that a stopping server does not cut them off.
 // - `policies/` loads and reloads policies, trusted roots and signed statements.
 // - `recording/` signs, appends and indexes records, and publishes checkpoints.
+// - `coverage/` records the times in which changes could pass unjudged or unrecorded.
 // - `cluster/` reads, writes and watches the objects of a running cluster.
 // - `audit/` judges the running objects in the background, and `inventory/` watches the objects that rules read as `data.inventory`.
 // - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.

@@ -22,6 +22,7 @@ export interface LogEvent {
     | 'checkpoint'
     | 'watch'
     | 'registration'
+    | 'coverage'
     | 'audit'
     | 'readiness'
     | 'events'

@@ -4,6 +4,7 @@
 import { openKeeper } from '../attest/inputs/index.ts';
 import type { JudgeParts } from '../engine/review/packed.ts';
 import { uuidv7 } from '../project/uuid.ts';
+import { openCoverage } from './coverage/index.ts';
 import { openGauges } from './gauges.ts';
 import { openJudges } from './judges.ts';
 import { publishLags } from './monitoring/lags.ts';
@@ -67,7 +68,8 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const load = (): Promise<ServingPolicies> => openPolicies(settings.refreshMs, state, loading, reports);
   const policies = await (settings.loading ?? ((work) => work()))(load);
   const recording = await registration.withKeys((key) => openRecording(ledger, { ...key, now, log }));
-  closing.splice(1, 0, () => recording.close());
+  const coverage = openCoverage({ state, recording, keeper, scope: registration.scope, gauges, log, now });
+  closing.splice(1, 0, coverage.close, () => recording.close());
   const certificate = await registration.certify();
   if (certificate.caReplaced) system.note('the CA is new: apply serve --print-manifest again');
   if (certificate.clockBehind) system.note('the certificate is not valid yet: check the clock');
@@ -110,7 +112,12 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const stops = [keepFresh(policies.refreshRoots, system), keepReading(policies.reread, log)];
   audit?.start();
   const isReady = (): boolean => warming.isWarm() && isOpen() && recording.trouble().length === 0;
-  const stopRegistration = registration.start({ useCertificate: server.useCertificate, isReady, gauges });
+  const stopRegistration = registration.start({
+    useCertificate: server.useCertificate,
+    isReady,
+    gauges,
+    coverage,
+  });
   closing.unshift(async () => {
     for (const stop of stops) stop();
     warming.stop();

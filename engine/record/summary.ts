@@ -3,10 +3,11 @@
 import type { Term, Terms } from '../../attest/index.ts';
 import { at, listAt } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import { isAboutDelivery, setsIn } from './delivery.ts';
 import { LARGE_PREDICATE_TYPE } from './listing.ts';
 
 /** The version of the terms that `termsOf` derives. Change it whenever the terms change, so that all indexes are rebuilt. */
-export const TERMS_VERSION = '3';
+export const TERMS_VERSION = '4';
 
 /** The columns of a record in a list. Members that the statement does not have are absent. Nothing here is verified. */
 export interface Summary {
@@ -54,6 +55,7 @@ function summarise(statement: unknown): Summary {
     predicateType: text(at(statement, 'predicateType')) ?? '',
     ...of('phase', 'phase'),
     ...of('verdict', 'verdict'),
+    ...(isAboutDelivery(at(statement, 'predicateType')) ? of('environment', 'environment') : {}),
     ...of('environment', 'scope', 'environment'),
     ...of('actor', 'requester', 'id'),
     ...(subject === undefined ? {} : { subject }),
@@ -80,12 +82,17 @@ function failedRules(predicate: unknown): readonly string[] {
  * - `artefact`: digests, object ids and image references
  * - `listed`: `apart` for the record of a large set. Its other artefacts are only in its lists
  * - `revokes`: the digest of the statement that the record revokes
+ * - `approval`: the digest of the record that approves an admission or an applied set
+ * - `set`: each set that an `applied/v1` or a `delivery-event/v1` is about
+ * - `retained`: `always` for these two and for coverage gaps. Retention never removes them
  */
 export function termsOf(payload: Uint8Array): Terms {
   const statement = parse(payload);
   const predicate = at(statement, 'predicate');
   const { id, time, predicateType, phase, verdict, environment, actor } = summarise(statement);
   const milliseconds = Date.parse(time ?? '');
+  const isDelivery = isAboutDelivery(predicateType);
+  const environments = texts([environment, ...(isDelivery ? listAt(predicate, 'environments') : [])]);
   const approvers = listAt(predicate, 'approvalRule', 'got').map((got) => at(got, 'person'));
   const persons = [
     actor,
@@ -101,12 +108,19 @@ export function termsOf(payload: Uint8Array): Terms {
       ...named('type', [predicateType]),
       ...named('phase', [phase]),
       ...named('verdict', [verdict]),
-      ...named('environment', environment === undefined ? [] : [environment, ...foldersOf(environment)]),
+      ...named(
+        'environment',
+        environments.flatMap((name) => [name, ...foldersOf(name)]),
+      ),
       ...named('actor', persons),
       ...named('rule', rulesIn(predicate)),
       ...named('artefact', artefactsIn(statement)),
       ...(predicateType === LARGE_PREDICATE_TYPE ? [LISTED_APART] : []),
       ...named('revokes', [revokedBy(predicate)]),
+      ...named('approval', [
+        isDelivery ? at(predicate, 'record', 'sha256') : at(predicate, 'approval', 'sha256'),
+      ]),
+      ...(isDelivery ? [...named('set', setsIn(statement)), { name: 'retained', value: 'always' }] : []),
     ],
   };
 }

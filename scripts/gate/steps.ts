@@ -47,7 +47,7 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'cluster: installation and recovery',
-    command: npm('test:cluster', '--', 'chart', 'manifests', 'registration', 'recovery'),
+    command: npm('test:cluster', '--', 'chart', 'manifests', 'registration', 'coverage', 'recovery'),
     about: [...CLUSTER, 'deploy', 'cli/doctor'],
     minutes: 20,
   },

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { FIXED_CONDITIONS, volumeGrowth } from '../../webhook/configuration/conditions.ts';
+import { FIXED_CONDITIONS, onlyPromotions, volumeGrowth } from '../../webhook/configuration/conditions.ts';
 import { configurationOf } from '../../webhook/configuration/model.ts';
 import type { Target } from '../../webhook/configuration/target.ts';
 import { WebhookError } from '../../webhook/index.ts';
@@ -52,9 +52,11 @@ describe('the webhook configuration', () => {
               { key: 'kubernetes.io/metadata.name', operator: 'NotIn', values: ['kube-system', 'security'] },
             ],
           },
-          matchConditions: [...FIXED_CONDITIONS, volumeGrowth(['kube-system', 'security'])].map(
-            ({ name, expression }) => ({ name, expression }),
-          ),
+          matchConditions: [
+            ...FIXED_CONDITIONS,
+            volumeGrowth(['kube-system', 'security']),
+            onlyPromotions(),
+          ].map(({ name, expression }) => ({ name, expression })),
           clientConfig: {
             service: { name: 'countersign', namespace: 'security', port: 443, path: '/v1/admit' },
             caBundle: Buffer.from(CA).toString('base64'),
@@ -70,6 +72,7 @@ describe('the webhook configuration', () => {
             rule('apps', ['deployments', 'replicasets', 'statefulsets', 'daemonsets', 'controllerrevisions']),
             rule('batch', ['jobs', 'cronjobs']),
             rule('argoproj.io', ['rollouts', 'workflowtemplates', 'clusterworkflowtemplates']),
+            rule('argoproj.io', ['rollouts/status'], ['UPDATE']),
             rule('serving.knative.dev', ['services', 'configurations']),
             rule('tekton.dev', ['tasks', 'pipelines']),
             rule('rbac.authorization.k8s.io', [

@@ -2,7 +2,8 @@
 // The match conditions of the configuration, in CEL. The API server evaluates them itself, so they hold while the webhook is down.
 // A request reaches the webhook only if all of them are true. An error in one of them refuses the request.
 import { CONTROLLER_MANAGER, OWN_WRITES, type OwnWrite } from '../../engine/cluster/writers.ts';
-import { byUser, IS_UPDATE, list, text, unless } from './cel.ts';
+import { isPromotionCondition, promotionCondition } from '../../engine/gitops/index.ts';
+import { byUser, IS_MAIN_RESOURCE, IS_UPDATE, isAbout, list, text, unless } from './cel.ts';
 
 /** One match condition. */
 export interface Condition {
@@ -103,18 +104,27 @@ export const volumeGrowth = (exempt: readonly string[]): Condition => ({
   ),
 });
 
+const NOT_ONLY_STATUS = unless(
+  IS_UPDATE,
+  'has(object.status)',
+  '(!has(oldObject.status) || object.status != oldObject.status)',
+  sameBut('object.metadata', 'oldObject.metadata', BOOKKEEPING),
+  sameBut('object', 'oldObject', ['metadata', 'status']),
+);
+
 /** Leaves out the status that a controller writes to a kind without the subresource `status`, such as Argo CD's Application. */
 export const STATUS_UPDATE: Condition = {
   why: 'updates that only change the status',
   name: 'not-only-status',
-  expression: unless(
-    IS_UPDATE,
-    'has(object.status)',
-    '(!has(oldObject.status) || object.status != oldObject.status)',
-    sameBut('object.metadata', 'oldObject.metadata', BOOKKEEPING),
-    sameBut('object', 'oldObject', ['metadata', 'status']),
-  ),
+  expression: `${isAbout(['argoproj.io/rollouts'])} && !${IS_MAIN_RESOURCE} || ${NOT_ONLY_STATUS}`,
 };
+
+/** @param expression the result of `promotionCondition` */
+export const onlyPromotions = (expression = promotionCondition()): Condition => ({
+  why: 'writes to the status of a Rollout, unless somebody other than its controller promotes it',
+  name: 'not-progress-of-a-rollout',
+  expression,
+});
 
 /** True if an update adds, changes or removes one of some labels. */
 export function changesLabels(keys: readonly string[]): string {
@@ -157,5 +167,9 @@ export function isOwnCondition(expression: string, exempt: readonly string[]): b
     namespaceLabels(keys, true),
     namespaceLabels(keys, false),
   ];
-  return expression === RELEASED || own.some((one) => one.expression === expression);
+  return (
+    [RELEASED, NOT_ONLY_STATUS].includes(expression) ||
+    isPromotionCondition(expression) ||
+    own.some((one) => one.expression === expression)
+  );
 }

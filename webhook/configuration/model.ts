@@ -4,6 +4,7 @@ import {
   type Condition,
   FIXED_CONDITIONS,
   namespaceLabels,
+  onlyPromotions,
   STATUS_UPDATE,
   volumeGrowth,
 } from './conditions.ts';
@@ -100,6 +101,7 @@ export function configurationOf(
     conditions: [
       ...FIXED_CONDITIONS,
       volumeGrowth(exempt),
+      onlyPromotions(scope.promotions),
       ...(rules.length > 0 ? [STATUS_UPDATE] : []),
       ...(hasLabels ? [namespaceLabels(scope.namespaceLabels, areJudged)] : []),
       ...protection.conditions,

@@ -62,12 +62,6 @@ const NAMESPACED_RULES: readonly ResourceRule[] = [
     resources: ['namespaces'],
     operations: CHANGES,
   },
-  {
-    why: 'promotions of Argo Rollouts, which are written to the status',
-    groups: ['argoproj.io'],
-    resources: ['rollouts/status'],
-    operations: ['UPDATE'],
-  },
 ];
 
 const IS_NAMESPACE = isAbout(['/namespaces']);
@@ -92,7 +86,7 @@ export function protectionOf(facts: ProtectionFacts): {
     ...FIXED_CONDITIONS,
     volumeGrowth(exempt),
     ...RECOVERY_CONDITIONS,
-    { ...STATUS_UPDATE, expression: `!${IS_MAIN_RESOURCE} || ${STATUS_UPDATE.expression}` },
+    STATUS_UPDATE,
     notSentYet(facts),
     notSync,
   ];

@@ -66,12 +66,4 @@ export const RECOVERY_CONDITIONS: readonly Condition[] = [
     name: 'not-deleted-already',
     expression: unless(IS_DELETE, 'has(oldObject.metadata.deletionTimestamp)'),
   },
-  {
-    why: 'the progress that the controller of Argo Rollouts reports',
-    name: 'not-progress-of-a-rollout',
-    expression: unless(
-      "has(request.subResource) && request.subResource == 'status'",
-      byUser(['system:serviceaccount:argo-rollouts:argo-rollouts']),
-    ),
-  },
 ];

@@ -20,7 +20,7 @@ export const CHANGES = [...WRITES, 'DELETE'] as const;
 // The resources are listed one by one. With "*/*", leases, events, node status and the webhook's own configuration would depend on the
 // webhook, and a cluster could not recover while the webhook is down. Left out on purpose:
 // - DELETE: there is no new object to judge, and a namespace that cannot be emptied would be stuck.
-// - */status and */scale: they contain no pod template.
+// - */status and */scale: they contain no pod template. Protected environments get more (protected.ts).
 // - pods/binding and pods/eviction.
 // - secrets: their values stay with the API server.
 // - admissionregistration: it must remain possible to remove the webhook.
@@ -52,6 +52,13 @@ export const FIXED_RULES: readonly ResourceRule[] = [
     groups: ['argoproj.io'],
     resources: ['rollouts', 'workflowtemplates', 'clusterworkflowtemplates'],
     operations: WRITES,
+    isCustom: true,
+  },
+  {
+    why: 'promotions of Argo Rollouts, which are written to the status',
+    groups: ['argoproj.io'],
+    resources: ['rollouts/status'],
+    operations: ['UPDATE'],
     isCustom: true,
   },
   {

@@ -3,6 +3,7 @@
 import { isProtected } from '../../engine/context/delivery.ts';
 import { selectorKeys } from '../../engine/context/namespaces.ts';
 import type { Environment, Project } from '../../engine/context/project.ts';
+import { promotionCondition } from '../../engine/gitops/index.ts';
 import { BUILT_IN_GROUPS } from '../../engine/manifest/custom/family.ts';
 import type { JudgeParts, PackedRules } from '../../engine/review/packed.ts';
 import { kindOfRule, type WantedKind } from './kinds.ts';
@@ -12,6 +13,8 @@ export interface PolicyScope {
   readonly kinds: readonly WantedKind[];
   /** The sorted keys of the namespace labels that choose an environment. */
   readonly namespaceLabels: readonly string[];
+  /** The match condition for the status of Rollouts. It names their controllers. */
+  readonly promotions?: string;
   /** Absent if no environment is protected. */
   readonly protection?: Protection;
 }
@@ -58,14 +61,15 @@ export function scopeOf(
   const selecting = parts === undefined ? started : mapping;
   const namespaceLabels = selecting === undefined ? [] : selectorKeys(selecting);
   const environments = selecting?.environments ?? onlyEnvironment(parts, started);
-  if (!environments.some(isProtected)) return { kinds, namespaceLabels };
+  const forRules = { kinds, namespaceLabels, promotions: promotionCondition(mapping ?? started) };
+  if (!environments.some(isProtected)) return forRules;
   const clusterKinds = environments.some((one) => one.clusterScoped === true && isProtected(one))
     ? [
         ...kindsOfProject(mapping ?? started),
         ...approved.filter(({ group = '' }) => !BUILT_IN_GROUPS.has(group)),
       ]
     : undefined;
-  return { kinds, namespaceLabels, protection: { environments, clusterKinds } };
+  return { ...forRules, protection: { environments, clusterKinds } };
 }
 
 /** With `serve --env`, that environment has every namespace and the objects without one. */

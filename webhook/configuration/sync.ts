@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Recognises the write to an Application with which Argo CD starts a sync.
-import { anyOf, IS_UPDATE, isAbout, list, withName } from './cel.ts';
+import { SYNC_CONDITION } from '../../engine/gitops/index.ts';
+import { anyOf, isAbout, list, withName } from './cel.ts';
 import type { Places } from './places.ts';
 import { type ResourceRule, WRITES } from './rules.ts';
 
@@ -23,8 +24,7 @@ export function syncInto({ byName, byLabels, selectors }: Places, exempt: readon
   return [
     IS_APPLICATION,
     `request.operation in ${list(WRITES)}`,
-    'has(object.operation)',
-    `(!(${IS_UPDATE}) || !has(oldObject.operation) || object.operation != oldObject.operation)`,
+    `(${SYNC_CONDITION})`,
     withName(destination, `!(n in ${list(exempt)}) && ${mayBeProtected}`),
   ].join(' && ');
 }

@@ -14,6 +14,7 @@ import {
 import type { NamespaceLists } from '../configuration/places.ts';
 import type { PolicyScope } from '../configuration/scope.ts';
 import { addressOf, type Target } from '../configuration/target.ts';
+import type { ConfigurationWatch } from '../coverage/index.ts';
 import type { Log, LogEvent } from '../log.ts';
 import { type Claim, claimOf, moveOf, nextClaim } from './claim.ts';
 import { openStopwatch } from './stopwatch.ts';
@@ -26,6 +27,8 @@ export interface KeeperOptions {
   readonly discover: () => Promise<readonly KindResource[]>;
   /** Told whether the stored configuration is the wanted one. */
   readonly onCompared: (isCurrent: boolean) => void;
+  /** Absent if no gaps are recorded. */
+  readonly coverage?: ConfigurationWatch | undefined;
   readonly now: () => Date;
   readonly elapsedMs: () => number;
   readonly log: Log;
@@ -87,14 +90,17 @@ export function openKeeper(options: KeeperOptions): Keeper {
   async function write(stored: StoredConfiguration, claim: Claim, loaded: Loaded): Promise<Progress> {
     const { configuration, webhooks } = await wanted(stored, loaded);
     sayOfKinds(kindsEvent(configuration));
-    const annotations = { claim: JSON.stringify(claim), recordKey: loaded.recordKey };
     const isSame = holds(stored, webhooks);
+    repairs = repairs.filter((atMs) => elapsedMs() - atMs < MINUTE_MS);
+    const maySeal = loaded.scope.protection !== undefined && (isSame || repairs.length < MOST_REPAIRS);
+    const seal = maySeal ? await options.coverage?.sealFor(stored, !isSame) : undefined;
+    const annotations = { claim: JSON.stringify(claim), recordKey: loaded.recordKey, ...(seal && { seal }) };
     options.onCompared(isSame);
     const isAnnotated =
+      seal === undefined &&
       stored.annotation('claim') === annotations.claim &&
       stored.annotation('recordKey') === annotations.recordKey;
     if (isSame && !isAnnotated) return patch(stored, { annotations });
-    repairs = repairs.filter((atMs) => elapsedMs() - atMs < MINUTE_MS);
     if (isSame) {
       say({ level: 'info', ...about, result: 'current' });
       return 'settled';

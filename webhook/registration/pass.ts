@@ -3,12 +3,13 @@
 import type { ServingCertificate } from '../certificate.ts';
 import type { ClusterApi } from '../cluster/index.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
-import { readLists } from '../configuration/lists.ts';
 import type { ConfigurationSettings } from '../configuration/model.ts';
+import type { Coverage } from '../coverage/index.ts';
 import { WebhookError } from '../error.ts';
 import type { Gauges } from '../gauges.ts';
 import type { Certificates } from './certificates.ts';
 import { type KeeperOptions, type Loaded, once, openKeeper, type Progress } from './keeper.ts';
+import { readLists } from './lists.ts';
 import { openStopwatch } from './stopwatch.ts';
 import { createConfiguration, readConfiguration, type StoredConfiguration } from './stored.ts';
 
@@ -18,6 +19,7 @@ export interface RegisteredServer {
   /** Whether it can answer admissions at its normal speed. */
   isReady(): boolean;
   readonly gauges: Gauges;
+  readonly coverage?: Pick<Coverage, 'watch'>;
 }
 
 export interface PassOptions extends Omit<KeeperOptions, 'settings' | 'discover'> {
@@ -74,7 +76,7 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
   const isReachable = (stored: StoredConfiguration, readyMs: number): boolean =>
     stored.webhooks.length > 0 || 'url' in settings.target || readyMs >= ENDPOINTS_MS;
 
-  return async () => {
+  async function pass(settings: ConfigurationSettings): Promise<Progress> {
     const readyMs = ready(server.isReady() ? 'ready' : undefined);
     // The certificate must follow the CAs even if the configuration cannot be read.
     const stored = await readConfiguration(api, settings.name).catch(async (error: unknown) => {
@@ -82,6 +84,7 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
       throw error;
     });
     mayCreate &&= stored === undefined;
+    if (options.loaded()?.scope.protection !== undefined) options.coverage?.see(stored);
     const authorities = await certificates.advance(stored, server.useCertificate);
     const loaded = options.loaded();
     if (authorities === undefined) return 'stale';
@@ -94,6 +97,16 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
     const progress = await keeper(stored, { ...loaded, authorities, lists });
     const isChanging = (authorities.next ?? authorities.previous) !== undefined;
     return progress === 'settled' && isChanging ? 'waiting' : progress;
+  }
+
+  return async () => {
+    let progress: Progress | undefined;
+    try {
+      progress = await pass(settings);
+      return progress;
+    } finally {
+      if (progress !== 'stale') options.coverage?.settle();
+    }
   };
 }
 

@@ -6,10 +6,10 @@ import type { Host, Teller } from '../../project/host.ts';
 import { bundleOf, ensureCertificate } from '../certificate.ts';
 import type { Connection } from '../cluster/index.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
-import { readLists } from '../configuration/lists.ts';
 import { type ConfigurationSettings, configurationOf } from '../configuration/model.ts';
 import { scopeOf } from '../configuration/scope.ts';
 import { webhookManifest } from '../manifest.ts';
+import { readLists } from './lists.ts';
 import { openSecret } from './secret.ts';
 import { secretStore } from './secret_store.ts';
 

@@ -50,7 +50,7 @@ export interface RegistrationFrame {
 }
 
 /** A server calls these functions in this order. */
-export interface Registration extends Pick<Wanted, 'use' | 'useKinds' | 'isSent'> {
+export interface Registration extends Pick<Wanted, 'use' | 'useKinds' | 'isSent' | 'scope'> {
   /** Opens the ledger with the record key. */
   withKeys<T>(open: (key: OpenedKey) => Promise<T>): Promise<T>;
   /** The current certificate. Rejects with {WebhookError} STATE_UNUSABLE | HOST_NAME | CLUSTER_* */
@@ -88,7 +88,7 @@ function inCluster(
   const store = secret
     ? secretStore({ secret, replica, directory, ...world })
     : folderStore(directory, world.now);
-  let recordKey = '';
+  let signer: OpenedKey['signer'] | undefined;
   let certificates: Certificates | undefined;
   let loop: Loop | undefined;
   const wanted = openWanted({
@@ -110,7 +110,9 @@ function inCluster(
   }
 
   function start(server: RegisteredServer): () => Promise<void> {
-    if (certificates === undefined) throw new Error('certify must be called before start');
+    if (certificates === undefined || signer === undefined)
+      throw new Error('withKeys and certify must be called before start');
+    const recordKey = signer.publicKeyPem;
     const loaded = () => {
       const scope = wanted.scope();
       return scope && { scope, recordKey };
@@ -122,6 +124,7 @@ function inCluster(
     if (configuration !== undefined) server.gauges.publish('registration_ok', () => Number(isCurrent));
     const pass = openPass({
       onCompared,
+      coverage: configuration && server.coverage?.watch(configuration.name, signer),
       api,
       settings: configuration,
       secret: secret?.title,
@@ -162,7 +165,7 @@ function inCluster(
     ...wanted,
     withKeys: async (open) => {
       const key = keys === undefined || settings.hasOwnKey ? await frame.key() : await keys.recordKey();
-      recordKey = key.signer.publicKeyPem;
+      signer = key.signer;
       if (keys === undefined) return open(key);
       const opened = await keys.withLedgerKey(() => open(key));
       // Other replicas wait for the ledger's key. If it cannot be shared now, each pass tries again.

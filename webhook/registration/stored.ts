@@ -15,6 +15,8 @@ export const ANNOTATIONS = {
   recordKey: 'countersign.dev/record-key',
   /** Set by servers (claim.ts). */
   claim: 'countersign.dev/claim',
+  /** Set by servers with a protected environment (../coverage/seal.ts). */
+  seal: 'countersign.dev/seal',
 } as const;
 
 export type AnnotationName = keyof typeof ANNOTATIONS;
@@ -28,6 +30,8 @@ export interface ConfigurationChange {
 /** The configuration as it was read. */
 export interface StoredConfiguration {
   readonly webhooks: readonly unknown[];
+  /** The API server sets both. The generation rises with each change of `webhooks`. */
+  readonly version?: { readonly uid: string; readonly generation: number };
   /** The CAs that the first webhook trusts, in PEM. */
   readonly caBundle: string;
   annotation(name: AnnotationName): string | undefined;
@@ -46,6 +50,10 @@ export async function readConfiguration(
   const webhooks = listAt(value, 'webhooks');
   return {
     webhooks,
+    version: {
+      uid: textAt(value, 'metadata', 'uid') ?? '',
+      generation: Number(at(value, 'metadata', 'generation') ?? 0),
+    },
     caBundle: Buffer.from(textAt(webhooks[0], 'clientConfig', 'caBundle') ?? '', 'base64').toString(),
     annotation: (key) => {
       const text = at(value, 'metadata', 'annotations', ANNOTATIONS[key]);

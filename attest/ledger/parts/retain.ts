@@ -90,6 +90,8 @@ const keyOf = (rule: Retention, { retention, holds }: Retaining): string =>
 
 /** The name of the term that a record has if it revokes another one. */
 const REVOKES = 'revokes';
+/** The name of the term of a record that must never be removed, because a server builds its state from it. */
+const RETAINED = 'retained';
 
 /** The rule by which a record is removed; undefined if it must stay. */
 function ruleFor(
@@ -102,6 +104,7 @@ function ruleFor(
   if (terms.time === undefined || holds.some(has)) return undefined;
   // The allow that it revokes may stay for longer, and would count again.
   if (terms.terms.some(({ name }) => name === REVOKES)) return undefined;
+  if (terms.terms.some(({ name }) => name === RETAINED)) return undefined;
   const rules = retention.filter(has);
   return rules.every(ageOf(part, counted)) ? rules[0]?.rule : undefined;
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Environment } from '../../engine/context/sections.ts';
 import type { ClusterApi } from '../cluster/index.ts';
+import type { NamespaceLists } from '../configuration/places.ts';
 import { WebhookError } from '../error.ts';
 import { namesIn } from '../placing/namespaces.ts';
-import type { NamespaceLists } from './places.ts';
 
 /** Reads the lists of the environments with `namespacesFrom`. A missing or forbidden list is left out. Rejects with {WebhookError} CLUSTER_* */
 export async function readLists(
