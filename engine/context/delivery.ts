@@ -65,6 +65,8 @@ export interface ProjectDelivery {
   readonly derived?: readonly Derived[];
   readonly recordSources?: readonly RecordSource[];
   readonly clusters?: readonly EnrolledCluster[];
+  /** Names under `trust.keys`: earlier keys of the webhook, whose statements about applied sets still count. */
+  readonly webhookKeys?: readonly string[];
 }
 
 /** The keys of an environment about delivery. */

@@ -21,3 +21,7 @@ export interface Applied {
   readonly extra: readonly string[];
   readonly unseen: readonly string[];
 }
+
+/** A short text that is the same for two statements if they say the same. It begins with the status. */
+export const summaryOf = ({ status, counts }: Pick<Applied, 'status' | 'counts'>): string =>
+  `${status} ${counts.missing} ${counts.extra}`;

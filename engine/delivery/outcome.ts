@@ -14,6 +14,8 @@ export interface Delivery {
     readonly digest: string;
     readonly relation: Extract<Relation, 'supersedes' | 'rollback-to'>;
   };
-  /** Set if the environment requires only the record, or has no rules for such a request. */
+  /** Set if another environment than that of the namespace judges the request, as for the sync of an Application. Empty for none. */
+  readonly placement?: { readonly environment?: string };
+  /** Set if the environment requires only the record, or if the request only tells a deliverer to go ahead. */
   readonly skipsRules?: true;
 }

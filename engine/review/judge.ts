@@ -51,9 +51,12 @@ export function openProjectJudge(
   return {
     review: (change, facts) => {
       const { namespace } = change;
-      const environment = environmentOf(change, project);
+      const placed = change.delivery?.placement;
+      const environment = placed === undefined ? environmentOf(change, project) : placed.environment;
       const rules = environment === undefined ? undefined : environments.get(environment);
       if (rules !== undefined) return review(rules, change, facts);
+      if (placed !== undefined && environment === undefined)
+        return review(unionOf([], project), change, facts);
       const isReaching = namespace === undefined && project.unmapped === 'warn';
       const unmapped = unmappedFinding(namespace, project.unmapped);
       return review(isReaching ? everywhere : unionOf([], project), change, facts, unmapped);

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ApprovedSet, Order } from '../approved/set.ts';
+import type { Expected } from '../content/index.ts';
+
+/** The verified bundles of one environment, with the indexes that an admission needs. All lists have the newest record first. */
+export interface Catalogue {
+  readonly sets: readonly ApprovedSet[];
+  readonly orders: readonly Order[];
+  /** The records that list an object, to be applied or to be deleted. */
+  listing(id: string): readonly ApprovedSet[];
+  /** The records about a set, without those that prove nothing. */
+  recordsOf(set: string): readonly ApprovedSet[];
+  /** An approved object with the defaults of Kubernetes, by its digest. */
+  expected(digest: string): Expected | undefined;
+}
+
+export function catalogueOf(
+  unordered: readonly ApprovedSet[],
+  orders: readonly Order[],
+  expected: ReadonlyMap<string, Expected>,
+): Catalogue {
+  const sets = [...unordered].sort(
+    (a, b) => Date.parse(b.time) - Date.parse(a.time) || (a.record < b.record ? -1 : 1),
+  );
+  const byId = new Map<string, ApprovedSet[]>();
+  for (const set of sets)
+    for (const id of [...set.objects.keys(), ...set.deletes]) {
+      const listing = byId.get(id) ?? [];
+      listing.push(set);
+      byId.set(id, listing);
+    }
+  const byDigest = Map.groupBy(
+    sets.filter(({ refusal }) => refusal === undefined),
+    ({ digest }) => digest,
+  );
+  return {
+    sets,
+    orders,
+    listing: (id) => byId.get(id) ?? [],
+    recordsOf: (set) => byDigest.get(set) ?? [],
+    expected: (digest) => expected.get(digest),
+  };
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+// The check of a DELETE. A record must list the deletion, or end the set that had the object.
+import type { ApprovedSet } from '../approved/set.ts';
+import { ownerOf } from '../cluster/index.ts';
+import { GONE } from './events.ts';
+import { denied, passed, recordDenied } from './findings.ts';
+import { isHook, isJob } from './ids.ts';
+import { short } from './situation.ts';
+import { droppedBy, replacedBy, replaces } from './succession.ts';
+import { faultOf, validityOf } from './validity.ts';
+import { byLeastChange, type Match, matchFindings, type Question, type Verdict } from './verdict.ts';
+
+/** Checks the deletion of an object. */
+export function checkDelete(question: Question): Verdict {
+  const { id } = question.request;
+  const replaceable = whyReplaceable(question);
+  if (replaceable !== undefined) return { findings: [passed('replaceable', replaceable)], seen: GONE };
+  const asked = [...listingDeletion(question), ...droppingSets(question)];
+  const counting = asked.flatMap(({ set, validity }) =>
+    validity.is === 'refused' ? [] : [{ set, validity }],
+  );
+  const match = alreadyDropped(question) ?? counting.sort(byLeastChange)[0];
+  if (match !== undefined) return { findings: matchFindings(match), match, seen: GONE };
+  const holder = question.situation.timeline.claims.get(id);
+  const message =
+    holder === undefined || holder.digest === GONE
+      ? `no record approves deleting ${id}`
+      : `${id} belongs to set ${short(holder.set)}, and no record approves deleting it`;
+  const remedy = 'have a set without the object approved, or list it with countersign check --delete FILE';
+  const reasons = asked
+    .slice(0, 1)
+    .flatMap(({ set, validity }) => (validity.is === 'refused' ? [recordDenied(set, validity.refusal)] : []));
+  return { findings: [denied('delete', { message, remedy }), ...reasons], seen: GONE, mayBeStale: true };
+}
+
+/** Why an object may be deleted although it is wanted: something creates it again, or it only runs once. */
+function whyReplaceable({ request, situation, deliverers }: Question): string | undefined {
+  const { id, old } = request;
+  // The stored object was admitted with this owner, and a deliverer cannot add one.
+  if (id.startsWith('/Pod/') && ownerOf(old?.value) !== undefined)
+    return 'the controller of this pod replaces it';
+  if (deliverers.length === 0) return undefined;
+  const isTransient = situation.catalogue.listing(id).some((set) => {
+    const object = set.objects.get(id);
+    if (object === undefined || !(isJob(id) || isHook(object))) return false;
+    return validityOf(set, id, situation, { mayRollBack: true }).is !== 'refused';
+  });
+  return isTransient ? 'a deliverer deletes approved hooks and Jobs in order to run them again' : undefined;
+}
+
+/** The record of the set that has ended the object, if that set has started. A later set need not repeat the deletion. */
+function alreadyDropped({ request, situation }: Question): Match | undefined {
+  const claim = situation.timeline.claims.get(request.id);
+  if (claim?.digest !== GONE) return undefined;
+  const set = situation.catalogue
+    .recordsOf(claim.set)
+    .find((one) => situation.timeline.confirmed.has(one.record) && faultOf(one, situation) === undefined);
+  return set && { set, validity: { is: 'in-force' } };
+}
+
+const listingDeletion = ({ request: { id }, situation, intent }: Question) =>
+  situation.catalogue
+    .listing(id)
+    .filter(({ deletes }) => deletes.has(id))
+    .map((set) => ({ set, validity: validityOf(set, id, situation, intent) }));
+
+/** The sets that would drop the object if they started. Argo CD prunes first, so a deletion can be the first request of a set. */
+function droppingSets({ request: { id }, situation, intent }: Question) {
+  const holders = situation.catalogue
+    .listing(id)
+    .filter((set) => set.objects.has(id) && validityOf(set, id, situation, intent).is === 'in-force');
+  const drops = (set: ApprovedSet): boolean =>
+    !set.objects.has(id) &&
+    holders.some((holder) => replaces(set, holder)) &&
+    droppedBy(set, replacedBy(set, situation), situation).includes(id);
+  return situation.catalogue.sets.filter(drops).map((set) => {
+    // A deliverer that may always roll back also prunes by mistake. So its deletion returns only to the set just before the current one.
+    const before = situation.timeline.replaced.get(set.digest)?.by;
+    const mayRollBack =
+      intent.isRollingBack || (intent.mayRollBack && holders.some(({ digest }) => digest === before));
+    return { set, validity: validityOf(set, undefined, situation, { mayRollBack }) };
+  });
+}

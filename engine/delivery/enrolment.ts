@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Refusal } from '../approved/set.ts';
+import type { ProjectDelivery } from '../context/delivery.ts';
+import type { Environment } from '../context/project.ts';
+import type { Timeline } from './timeline.ts';
+
+/**
+ * Why no record counts in this cluster. If the Project lists clusters, records count only in those, and in a cluster in which a quorum has
+ * reinstated sets. A copy of the webhook's settings in another cluster is then of no use.
+ */
+export function enrolmentFault(
+  { name: environment, cluster }: Environment,
+  about: { readonly project: ProjectDelivery; readonly uid: string | undefined; readonly timeline: Timeline },
+): Refusal | undefined {
+  const { project, uid, timeline } = about;
+  if (project.clusters === undefined || timeline.enrolled !== undefined) return undefined;
+  if (project.clusters.some((one) => one.uid === uid && (cluster === undefined || one.name === cluster)))
+    return undefined;
+  if (uid === undefined)
+    return {
+      message: 'the Project lists its clusters, and the webhook cannot ask which one this is',
+      remedy: 'start the server with --in-cluster or --kubeconfig FILE',
+    };
+  return {
+    message: `this cluster (uid ${uid}) is not enrolled${cluster === undefined ? '' : ` as ${JSON.stringify(cluster)}`}`,
+    remedy: `list it under "clusters" in the Project; after a rebuild, run countersign reinstate --env ${environment}`,
+  };
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// The events from which a server knows which sets are in force. Times are RFC 3339 in UTC with milliseconds, so they compare as text.
+// Applying an event twice, or events in another order, gives the same timeline. Replicas therefore need no agreement about their order.
+
+/** Stands in the place of a digest for an object that is deleted, or that should be. */
+export const GONE = '-';
+/** Stands in the place of a digest for an object whose content no record approves. */
+export const UNAPPROVED = '?';
+
+/** Pairs of an object's id and its digest, `GONE` or `UNAPPROVED`. */
+export type Digests = readonly (readonly [id: string, digest: string])[];
+
+/** How a set came into force. */
+export type Start = 'applied' | 'rolled-back' | 'adopted' | 'reinstated';
+
+/** One event. `approvedAt` is the time of the record that approves the set. */
+export type DeliveryEvent = { readonly time: string } & (
+  | {
+      readonly kind: 'started';
+      readonly set: string;
+      readonly record: string;
+      readonly approvedAt: string;
+      readonly how: Start;
+    }
+  /** A further record about a set that is in force. */
+  | { readonly kind: 'confirmed'; readonly set: string; readonly record: string }
+  | { readonly kind: 'replaced'; readonly set: string; readonly by: string; readonly approvedAt: string }
+  /** From now on, a set decides the content of these objects. */
+  | { readonly kind: 'claimed'; readonly set: string; readonly approvedAt: string; readonly objects: Digests }
+  /** These objects were admitted, or found in the cluster, with this content. */
+  | { readonly kind: 'seen'; readonly objects: Digests }
+  | { readonly kind: 'revoked'; readonly record: string; readonly message: string }
+  /** Helm rolls a release (`namespace/name`) back as this user, until the given time. */
+  | {
+      readonly kind: 'helm-rollback';
+      readonly user: string;
+      readonly release: string;
+      readonly until: string;
+    }
+  /** People have reinstated sets in this cluster, so it counts as enrolled. */
+  | { readonly kind: 'enrolled' }
+  /** An `applied/v1` statement was written. `summary` tells whether a new one would say the same. */
+  | { readonly kind: 'reported'; readonly set: string; readonly summary: string }
+);
+
+/** The event of one kind. */
+export type EventOf<K extends DeliveryEvent['kind']> = Extract<DeliveryEvent, { readonly kind: K }>;

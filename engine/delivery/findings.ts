@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+// The findings of the delivery check. The rule of a denial names the step that failed.
+import type { ApprovedSet, Refusal, Step } from '../approved/set.ts';
+import type { Difference } from '../content/index.ts';
+import type { Environment } from '../context/project.ts';
+import { enforcementAt } from '../decide/enforcement.ts';
+import type { Finding } from '../decide/finding.ts';
+import { short } from './situation.ts';
+
+/** A finding about the object of the admission. */
+export type DeliveryFinding = Omit<Finding, 'object'>;
+
+/** The reasons for which a request passes. */
+type Pass = 'approved' | 'kept' | 'unchanged' | 'helm-release' | 'replaceable' | 'connect' | 'unprotected';
+
+export const passed = (why: Pass, message: string, path?: string): DeliveryFinding => ({
+  rule: `delivery.${why}`,
+  result: 'skip',
+  message,
+  severity: 'low',
+  controls: [],
+  ...(path === undefined ? {} : { path }),
+});
+
+export const denied = (step: Step, { message, remedy }: Refusal, path?: string): DeliveryFinding => ({
+  rule: `delivery.${step}`,
+  result: 'fail',
+  message,
+  severity: 'high',
+  controls: [],
+  ...(remedy === undefined ? {} : { remedy }),
+  ...(path === undefined ? {} : { path }),
+});
+
+export const isDenial = ({ result }: DeliveryFinding): boolean => result === 'fail';
+
+export const approvedBy = ({ digest, approvers }: ApprovedSet): DeliveryFinding =>
+  passed(
+    'approved',
+    `set ${short(digest)} is approved${approvers.length === 0 ? '' : ` by ${approvers.join(', ')}`}`,
+  );
+
+/** The denial for a record that does not count. */
+export const recordDenied = (set: ApprovedSet, { message, remedy }: Refusal): DeliveryFinding =>
+  denied('record', {
+    message: `the record of set ${short(set.digest)} does not count: ${message}`,
+    ...(remedy === undefined ? {} : { remedy }),
+  });
+
+/** The warning that makes a rollback visible to the person who causes it. */
+export const rollbackWarning = (set: ApprovedSet, from: string): DeliveryFinding => ({
+  rule: 'delivery.rollback',
+  result: 'warn',
+  message: `this change rolls back from set ${short(from)} to ${short(set.digest)}`,
+  severity: 'medium',
+  controls: [],
+});
+
+/** The warning for an environment whose approvals count only in the pipeline. */
+export const UNCHECKED_APPROVALS: DeliveryFinding = {
+  rule: 'delivery.unchecked',
+  result: 'warn',
+  message: 'approvals are not checked here: set "require: [policy, record]" in the Project',
+  severity: 'medium',
+  controls: [],
+};
+
+/** A record has room for this many differences, and an answer shows fewer. */
+const MOST_DIFFERENCES = 100;
+
+/** The denial that names the nearest set, and one denial for each path with its approved and its given value. */
+export function differenceFindings(
+  step: Step,
+  set: ApprovedSet,
+  differences: readonly Difference[],
+): readonly DeliveryFinding[] {
+  const listed = differences
+    .slice(0, MOST_DIFFERENCES)
+    .map(({ path, approved, given }) =>
+      denied(step, { message: `approved ${approved ?? 'nothing'}, given ${given ?? 'nothing'}` }, path),
+    );
+  const places = differences.length === 1 ? '1 place' : `${differences.length} places`;
+  return [
+    denied(step, { message: `the object differs from approved set ${short(set.digest)} in ${places}` }),
+    ...listed,
+  ];
+}
+
+/**
+ * Adds to the first denial the command that shows who can approve. A bundle may just not have arrived yet, so some steps also say how old
+ * the webhook's knowledge is.
+ */
+export function withWayForward(
+  findings: readonly DeliveryFinding[],
+  { name }: Environment,
+  sourcesAge: () => string,
+): readonly DeliveryFinding[] {
+  const first = findings.find(isDenial);
+  if (first === undefined) return findings;
+  const mayArrive = !['delivery.record', 'delivery.derived'].includes(first.rule);
+  const remedy = [
+    ...(first.remedy === undefined ? [] : [first.remedy]),
+    `to see who can approve, run: countersign approvers --env ${name}`,
+    ...(mayArrive ? [sourcesAge()] : []),
+  ].join('; ');
+  return findings.map((one) => (one === first ? { ...one, remedy } : one));
+}
+
+const MILDER = { warn: 'warn', audit: 'skip' } as const;
+
+/** Turns denials into warnings, or skips them, while an environment does not enforce records yet. */
+export function asEnforced(
+  findings: readonly DeliveryFinding[],
+  { enforceRecord = 'deny' }: Environment,
+  time: Date,
+): readonly DeliveryFinding[] {
+  const mode = enforcementAt(enforceRecord, time);
+  if (mode === 'deny') return findings;
+  return findings.map((one) =>
+    one.result === 'fail' ? { ...one, result: MILDER[mode], wouldDeny: true } : one,
+  );
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the id and the approved form of an object say about its part in a delivery.
+import { textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import type { ApprovedObject } from '../approved/set.ts';
+
+/** The parts of `<group>/<Kind>/<namespace>/<name>`. A name may contain a slash, although Kubernetes refuses most such names. */
+export function partsOf(id: string): { group: string; kind: string; namespace: string; name: string } {
+  const [group = '', kind = '', namespace = '', ...name] = id.split('/');
+  return { group, kind, namespace, name: name.join('/') };
+}
+
+export const isNamespace = (id: string): boolean => id.startsWith('/Namespace//');
+
+export const isJob = (id: string): boolean => id.startsWith('batch/Job/');
+
+const WORKLOAD =
+  /^(?:apps\/(?:Deployment|StatefulSet|DaemonSet)|batch\/CronJob|argoproj\.io\/Rollout|serving\.knative\.dev\/Service)\//;
+
+/** Whether an object is a lasting workload. An application is recognised by these. */
+export const isWorkload = (id: string): boolean => WORKLOAD.test(id);
+
+/** The parsed form of an approved object. */
+export const parsed = ({ json }: ApprovedObject): unknown => parseJson(Buffer.from(json).toString('utf8'));
+
+const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
+const hooks = new WeakMap<ApprovedObject, boolean>();
+
+/** Whether an approved object is a hook of Helm or Argo CD. These tools create a hook only in some operations, and delete it again. */
+export function isHook(object: ApprovedObject): boolean {
+  const known = hooks.get(object);
+  if (known !== undefined) return known;
+  const value = parsed(object);
+  const found = HOOKS.some((key) => textAt(value, 'metadata', 'annotations', key) !== undefined);
+  hooks.set(object, found);
+  return found;
+}

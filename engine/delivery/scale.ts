@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+import { at } from '../../attest/members.ts';
+import type { AdmittedObject } from '../actor/request.ts';
+import { denied, passed } from './findings.ts';
+import { parsed } from './ids.ts';
+import { validityOf } from './validity.ts';
+import { matchFindings, type Question, type Verdict } from './verdict.ts';
+
+const PATH = '/spec/replicas';
+
+/** A Scale leaves out zero replicas. */
+const replicasOf = (scale: AdmittedObject | undefined): unknown => at(scale?.value, 'spec', 'replicas') ?? 0;
+
+/** Checks a write to the subresource `scale`. A deliverer may only restore the number that the set in force states. */
+export function checkScale(
+  scale: AdmittedObject,
+  { request, situation, intent, mutations }: Question,
+): Verdict {
+  const given = replicasOf(scale);
+  if (given === replicasOf(request.old) || mutations.some(({ paths }) => paths?.includes(PATH)))
+    return { findings: [passed('unchanged', 'the update changes nothing that a record approves')] };
+  const inForce = situation.catalogue.listing(request.id).flatMap((set) => {
+    const object = set.objects.get(request.id);
+    if (object === undefined || validityOf(set, request.id, situation, intent).is !== 'in-force') return [];
+    return [{ set, approved: at(parsed(object), 'spec', 'replicas') }];
+  });
+  const same = inForce.find(({ approved }) => approved === given);
+  if (same !== undefined) {
+    const match = { set: same.set, validity: { is: 'in-force' } } as const;
+    return { findings: matchFindings(match), match };
+  }
+  const remedy = `have the new number approved, or allow this user to scale: list it under "derived" with paths: [${PATH}]`;
+  const [first] = inForce;
+  const message =
+    first === undefined
+      ? `no set in force has ${request.id}`
+      : `approved ${JSON.stringify(first.approved) ?? 'nothing'}, given ${JSON.stringify(given)}`;
+  return { findings: [denied(first === undefined ? 'candidates' : 'content', { message, remedy }, PATH)] };
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Refusal } from '../approved/set.ts';
+import type { Environment } from '../context/project.ts';
+import type { Catalogue } from './catalogue.ts';
+import type { Timeline } from './timeline.ts';
+
+/** Everything that is known about one protected environment at one moment. */
+export interface Situation {
+  readonly environment: Environment;
+  readonly catalogue: Catalogue;
+  readonly timeline: Timeline;
+  readonly now: Date;
+  /** Set if no record counts at present: the timeline could not be read, or the cluster is not enrolled. */
+  readonly outage?: Refusal | undefined;
+}
+
+/** The application of the sets that `countersign adopt` proposes. They describe what already runs. */
+export const ADOPTED = 'adopted';
+
+/** The first characters of a digest, for messages. */
+export const short = (digest: string): string => `sha256:${digest.slice(0, 12)}`;
+
+/** A time to the minute, for messages. */
+export const minuteOf = (time: string): string => `${new Date(time).toISOString().slice(0, 16)}Z`;

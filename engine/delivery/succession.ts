@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// What happens to the sets in force when another set starts.
+import type { ApprovedSet } from '../approved/set.ts';
+import { type DeliveryEvent, type Digests, GONE, type Start } from './events.ts';
+import { isNamespace, isWorkload } from './ids.ts';
+import { ADOPTED, type Situation } from './situation.ts';
+import { isInForce, nextTime } from './timeline.ts';
+
+/** The digest that a set wants for an object. Undefined if it does not list the object. */
+export const wantedBy = (set: ApprovedSet, id: string): string | undefined =>
+  set.objects.get(id)?.digest ?? (set.deletes.has(id) ? GONE : undefined);
+
+export const idsOf = (set: ApprovedSet): readonly string[] => [...set.objects.keys(), ...set.deletes];
+
+/**
+ * Whether a set is a version of the same application as an earlier one, and so ends it as a whole. Approvers do not sign the name of an
+ * application. A name can therefore keep sets apart, but it never joins sets that share no object.
+ */
+export function replaces(next: ApprovedSet, earlier: ApprovedSet): boolean {
+  if (next.digest === earlier.digest || next.application !== earlier.application) return false;
+  const ids = idsOf(earlier).filter((id) => !isNamespace(id));
+  const isShared = (id: string): boolean => wantedBy(next, id) !== undefined;
+  const shared = ids.filter(isShared).length;
+  if (shared === 0) return false;
+  if (next.application !== undefined && next.application !== ADOPTED) return true;
+  const workloads = ids.filter(isWorkload);
+  return workloads.length > 0 && workloads.every(isShared) ? true : shared * 2 >= ids.length;
+}
+
+/** The other sets in force that list an object, each by the record with which it started if that is still known. */
+function inForceWith(
+  id: string,
+  set: ApprovedSet,
+  { catalogue, timeline }: Situation,
+): readonly ApprovedSet[] {
+  const listing = catalogue
+    .listing(id)
+    .filter(
+      ({ digest, record }) =>
+        digest !== set.digest && timeline.confirmed.has(record) && isInForce(timeline, digest),
+    );
+  return listing.filter(({ refusal }) => refusal === undefined);
+}
+
+/** The sets in force that a set would end as a whole. */
+export function replacedBy(set: ApprovedSet, situation: Situation): readonly ApprovedSet[] {
+  const neighbours = idsOf(set)
+    .filter((id) => !isNamespace(id))
+    .flatMap((id) => inForceWith(id, set, situation));
+  const distinct = new Map(neighbours.map((one) => [one.digest, one]));
+  return [...distinct.values()].filter((earlier) => replaces(set, earlier));
+}
+
+/** The objects of the ended sets that a set no longer has. An object stays if another application still has it, or has changed it since. */
+export function droppedBy(
+  set: ApprovedSet,
+  ended: readonly ApprovedSet[],
+  situation: Situation,
+): readonly string[] {
+  const isEnded = ({ digest }: ApprovedSet): boolean => ended.some((one) => one.digest === digest);
+  const isNeeded = (id: string, digest: string): boolean =>
+    inForceWith(id, set, situation).some(
+      (other) => !isEnded(other) && other.application !== ADOPTED && wantedBy(other, id) === digest,
+    );
+  const dropped = ended.flatMap(({ objects }) =>
+    [...objects]
+      .filter(([id]) => wantedBy(set, id) === undefined)
+      .filter(
+        ([id, { digest }]) => situation.timeline.claims.get(id)?.digest === digest && !isNeeded(id, digest),
+      )
+      .map(([id]) => id),
+  );
+  return [...new Set(dropped)];
+}
+
+/** The events with which a set comes into force. `started` is the last one, so that an interrupted start can be repeated. */
+export function startEvents(set: ApprovedSet, how: Start, situation: Situation): readonly DeliveryEvent[] {
+  const { timeline, now } = situation;
+  const about = { time: nextTime(timeline, now), approvedAt: new Date(set.time).toISOString() };
+  const ended = replacedBy(set, situation);
+  const wanted: Digests = [
+    ...idsOf(set).map((id) => [id, wantedBy(set, id) ?? GONE] as const),
+    ...droppedBy(set, ended, situation).map((id) => [id, GONE] as const),
+  ];
+  const objects = wanted.filter(([id, digest]) => timeline.claims.get(id)?.digest !== digest);
+  return [
+    ...(objects.length === 0 ? [] : [{ kind: 'claimed', set: set.digest, objects, ...about } as const]),
+    ...ended.map(({ digest }) => ({ kind: 'replaced', set: digest, by: set.digest, ...about }) as const),
+    { kind: 'started', set: set.digest, record: set.record, how, ...about },
+  ];
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type DeliveryEvent, type EventOf, GONE } from './events.ts';
+
+/** The set that decides the content of an object. `digest` is `GONE` if the object should not exist. */
+export interface Claim extends Pick<EventOf<'claimed'>, 'set' | 'time' | 'approvedAt'> {
+  readonly digest: string;
+}
+
+/** The last known content of an object. */
+export interface Sighting {
+  readonly digest: string;
+  readonly time: string;
+}
+
+/** The latest event of each kind for each set, object, record and Helm release of one environment in one cluster. */
+export interface Timeline {
+  readonly started: Map<string, EventOf<'started'>>;
+  /** By the digest of the record. These records count for as long as their set is in force. */
+  readonly confirmed: Map<string, EventOf<'confirmed'>>;
+  readonly replaced: Map<string, EventOf<'replaced'>>;
+  readonly claims: Map<string, Claim>;
+  readonly seen: Map<string, Sighting>;
+  readonly revoked: Map<string, EventOf<'revoked'>>;
+  readonly helmRollbacks: Map<string, EventOf<'helm-rollback'>>;
+  readonly reported: Map<string, EventOf<'reported'>>;
+  enrolled?: EventOf<'enrolled'>;
+  /** The time of the latest event. */
+  latest: string;
+}
+
+export const emptyTimeline = (): Timeline => ({
+  started: new Map(),
+  confirmed: new Map(),
+  replaced: new Map(),
+  claims: new Map(),
+  seen: new Map(),
+  revoked: new Map(),
+  helmRollbacks: new Map(),
+  reported: new Map(),
+  latest: '',
+});
+
+/** Stores a value unless the map has a later one. Values of the same time are ordered by their text, so that all replicas choose alike. */
+function keepLatest<T extends { readonly time: string }>(map: Map<string, T>, key: string, value: T): void {
+  const known = map.get(key);
+  if (
+    known === undefined ||
+    value.time > known.time ||
+    (value.time === known.time && textOf(value) > textOf(known))
+  )
+    map.set(key, value);
+}
+
+const textOf = (value: object): string => JSON.stringify(value, Object.keys(value).sort());
+
+/** Adds an event to a timeline. */
+export function applyEvent(timeline: Timeline, event: DeliveryEvent): void {
+  const { time } = event;
+  if (time > timeline.latest) timeline.latest = time;
+  switch (event.kind) {
+    case 'started':
+      keepLatest(timeline.started, event.set, event);
+      applyEvent(timeline, { kind: 'confirmed', set: event.set, record: event.record, time });
+      break;
+    case 'confirmed':
+      keepLatest(timeline.confirmed, event.record, event);
+      break;
+    case 'replaced':
+      keepLatest(timeline.replaced, event.set, event);
+      break;
+    case 'claimed':
+      for (const [id, digest] of event.objects)
+        keepLatest(timeline.claims, id, { digest, set: event.set, time, approvedAt: event.approvedAt });
+      break;
+    case 'seen':
+      for (const [id, digest] of event.objects) keepLatest(timeline.seen, id, { digest, time });
+      break;
+    case 'revoked':
+      keepLatest(timeline.revoked, event.record, event);
+      break;
+    case 'helm-rollback':
+      keepLatest(timeline.helmRollbacks, `${event.release} ${event.user}`, event);
+      break;
+    case 'reported':
+      keepLatest(timeline.reported, event.set, event);
+      break;
+    case 'enrolled':
+      timeline.enrolled = event;
+  }
+}
+
+/** The event that ended a set. Undefined if the set is in force, or never was. */
+export function endOf({ started, replaced }: Timeline, set: string): EventOf<'replaced'> | undefined {
+  const [start, end] = [started.get(set), replaced.get(set)];
+  return end !== undefined && (start === undefined || end.time >= start.time) ? end : undefined;
+}
+
+/** Whether a set has started, and no other set has replaced it since. */
+export const isInForce = (timeline: Timeline, set: string): boolean =>
+  timeline.started.has(set) && endOf(timeline, set) === undefined;
+
+/** The time for a new event. It is later than all known ones, even if the clock of another replica is ahead. */
+export const nextTime = ({ latest }: Timeline, now: Date): string =>
+  new Date(Math.max(now.getTime(), latest === '' ? 0 : Date.parse(latest) + 1)).toISOString();
+
+/**
+ * The fewest events that give the same timeline.
+ * @param since sets that ended before this time are left out, and so are objects that were deleted before it
+ */
+export function eventsOf(timeline: Timeline, since: string): readonly DeliveryEvent[] {
+  const isKept = (set: string): boolean => (endOf(timeline, set)?.time ?? since) >= since;
+  const isForgotten = (id: string): boolean =>
+    [timeline.claims.get(id), timeline.seen.get(id)].every((one) => one?.digest === GONE && one.time < since);
+  const { started, confirmed, replaced, reported, revoked, helmRollbacks, enrolled } = timeline;
+  const ofSets = [...started.values(), ...confirmed.values(), ...replaced.values(), ...reported.values()];
+  const claims = [...timeline.claims].filter(([id]) => !isForgotten(id));
+  const seen = [...timeline.seen].filter(([id]) => !isForgotten(id));
+  return [
+    ...ofSets.filter(({ set }) => isKept(set)),
+    ...grouped(claims, ({ set, time }) => `${time} ${set}`).map(
+      ([{ set, time, approvedAt }, objects]): DeliveryEvent => ({
+        kind: 'claimed',
+        set,
+        time,
+        approvedAt,
+        objects,
+      }),
+    ),
+    ...grouped(seen, ({ time }) => time).map(
+      ([{ time }, objects]): DeliveryEvent => ({ kind: 'seen', time, objects }),
+    ),
+    ...revoked.values(),
+    ...[...helmRollbacks.values()].filter(({ time }) => time >= since),
+    ...(enrolled === undefined ? [] : [enrolled]),
+  ];
+}
+
+/** Groups objects, and returns one value of each group with the digests of its objects. */
+function grouped<T extends Sighting>(
+  entries: readonly (readonly [string, T])[],
+  keyOf: (value: T) => string,
+): readonly (readonly [T, readonly (readonly [string, string])[]])[] {
+  const groups = new Map<string, readonly [T, [string, string][]]>();
+  for (const [id, value] of entries) {
+    const group = groups.get(keyOf(value)) ?? [value, []];
+    group[1].push([id, value.digest]);
+    groups.set(keyOf(value), group);
+  }
+  return [...groups.values()];
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { WriteRequest } from '../actor/request.ts';
+import type { ApprovedSet } from '../approved/set.ts';
+import type { Definitions } from '../content/index.ts';
+import type { Deliverer, Mutations } from '../context/delivery.ts';
+import type { DeliveryEvent } from './events.ts';
+import { approvedBy, type DeliveryFinding, rollbackWarning } from './findings.ts';
+import type { Situation } from './situation.ts';
+import type { Intent, Validity } from './validity.ts';
+
+/** A deliverer's request with everything that it is checked against. */
+export interface Question {
+  readonly request: WriteRequest;
+  readonly situation: Situation;
+  /** The entries of the Project that list the requester. */
+  readonly deliverers: readonly Deliverer[];
+  /** The mutations of the environment and of these deliverers. */
+  readonly mutations: readonly Mutations[];
+  readonly definitions: Definitions | undefined;
+  readonly intent: Intent;
+}
+
+/** A record that counts for a request. */
+export interface Match {
+  readonly set: ApprovedSet;
+  readonly validity: Exclude<Validity, { readonly is: 'refused' }>;
+}
+
+/** The answer to a deliverer's request, and what follows from it if the request is allowed. */
+export interface Verdict {
+  readonly findings: readonly DeliveryFinding[];
+  readonly match?: Match;
+  /** The digest that the object has afterwards, `GONE` or `UNAPPROVED`. Absent if the request leaves that as it is. */
+  readonly seen?: string;
+  /** Set if the stored object already is what the record approves. That is true even if the request is a dry run. */
+  readonly isStored?: true;
+  readonly event?: DeliveryEvent;
+  /** Set for a denial that another replica could lift, with an event that has not arrived here yet. */
+  readonly mayBeStale?: true;
+}
+
+/** The findings of an allow by a record. */
+export const matchFindings = ({ set, validity }: Match): readonly DeliveryFinding[] => [
+  approvedBy(set),
+  ...(validity.is === 'rollback' ? [rollbackWarning(set, validity.from)] : []),
+];
+
+const ORDER: Readonly<Record<Match['validity']['is'], number>> = { 'in-force': 0, start: 1, rollback: 2 };
+
+/**
+ * Orders the records that allow a request by how little they change. A set in force comes first. Of the waiting sets the oldest comes
+ * first, because starting a newer one would supersede it. A rollback goes back as little as possible.
+ */
+export function byLeastChange(a: Match, b: Match): number {
+  const age = Date.parse(a.set.time) - Date.parse(b.set.time);
+  const isOldestFirst = a.validity.is === 'start' && a.set.digest !== b.set.digest;
+  return ORDER[a.validity.is] - ORDER[b.validity.is] || (isOldestFirst ? age : -age);
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads from a ledger the events that say which sets are in force. Only the key of a webhook may sign them: a pipeline that shares the
+// ledger could otherwise bring a set into force that nobody approved.
+import { createPublicKey, verify } from 'node:crypto';
+import type { Row, Rows } from '../../attest/ledger/reading/index.ts';
+import { preAuthEncoding } from '../../attest/sign/envelope.ts';
+import { type Events, mayBeEvents, type Place, readEvents } from '../../engine/delivery/statements.ts';
+import { applyEvent, emptyTimeline, isInForce } from '../../engine/delivery/timeline.ts';
+
+/** The events of some entries of a ledger. */
+export interface EventsRead {
+  /** Each statement with the number of its entry. */
+  readonly statements: readonly (Events & { readonly entry: number })[];
+  /** The number of entries in the ledger. The next reading starts here. */
+  readonly size: number;
+  /** The number of statements that were ignored because another key signed them. */
+  readonly ignored: number;
+}
+
+/** What to read. */
+export interface EventsQuestion {
+  /** The public keys (SPKI DER) of the webhook. */
+  readonly keys: readonly Uint8Array[];
+  /** Default: all environments in all clusters. */
+  readonly places?: readonly Place[];
+  /** The first entry to read. Absent: as far back as the latest snapshot of each place requires. */
+  readonly from?: number;
+}
+
+const ROWS_AT_ONCE = 512;
+
+/** One text for each environment in each cluster. The name of a cluster is left out, because its uid identifies it. */
+export const keyOfPlace = ({ environment, cluster }: Place): string =>
+  JSON.stringify([environment, cluster.uid ?? cluster.name ?? '']);
+
+/** Reads events, the newest first. Archived parts are not read. Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT */
+export async function readTimelines(rows: Rows, { keys, places, from }: EventsQuestion): Promise<EventsRead> {
+  const size = await rows.size();
+  const wanted = places && new Set(places.map(keyOfPlace));
+  const snapshots = openSnapshots();
+  const statements: EventsRead['statements'][number][] = [];
+  let ignored = 0;
+  let first = from ?? (await rows.firstHere());
+  for (let end = size; end > first; end -= ROWS_AT_ONCE) {
+    for (const row of await rows.entries(Math.max(first, end - ROWS_AT_ONCE), end)) {
+      if (!mayBeEvents(row.payload)) continue;
+      if (!isSignedBy(row, keys)) {
+        ignored += 1;
+        continue;
+      }
+      const events = readEvents(row.payload);
+      if (events === undefined || wanted?.has(keyOfPlace(events)) === false) continue;
+      statements.push({ ...events, entry: row.number });
+      snapshots.add(events);
+    }
+    if (from === undefined && wanted !== undefined) first = Math.max(first, snapshots.covered(wanted));
+  }
+  return { statements, size, ignored };
+}
+
+function isSignedBy(
+  { payload, payloadType, signature, publicKey }: Row,
+  keys: readonly Uint8Array[],
+): boolean {
+  if (!keys.some((key) => Buffer.compare(key, publicKey) === 0)) return false;
+  const key = createPublicKey({ key: Buffer.from(publicKey), format: 'der', type: 'spki' });
+  const digest = key.asymmetricKeyType === 'ed25519' ? null : 'sha256';
+  return verify(digest, preAuthEncoding(payloadType, payload), key, signature);
+}
+
+/** Collects the parts of snapshots. Only a complete snapshot replaces the entries before it. */
+function openSnapshots() {
+  const parts = new Map<string, Set<number>>();
+  const covers = new Map<string, number>();
+  return {
+    add(events: Events): void {
+      const { snapshot } = events;
+      if (snapshot === undefined) return;
+      const found = (parts.get(snapshot.id) ?? new Set<number>()).add(snapshot.part);
+      parts.set(snapshot.id, found);
+      const place = keyOfPlace(events);
+      if (found.size === snapshot.parts) covers.set(place, Math.max(covers.get(place) ?? 0, snapshot.covers));
+    },
+    /** The number of entries that the snapshots of all these places replace. */
+    covered: (places: ReadonlySet<string>): number =>
+      Math.min(...[...places].map((place) => covers.get(place) ?? 0)),
+  };
+}
+
+/** The sets in force in one cluster. */
+export interface EffectiveSets {
+  readonly cluster: Place['cluster'];
+  /** The time of the latest event. */
+  readonly latest: string;
+  /** The oldest first. */
+  readonly sets: readonly { readonly set: string; readonly record: string; readonly since: string }[];
+}
+
+/** For each cluster that the ledger knows: the sets of an environment that are in force and not revoked. Rejects as `readTimelines` does */
+export async function effectiveSets(
+  rows: Rows,
+  { environment, keys }: { readonly environment: string; readonly keys: readonly Uint8Array[] },
+): Promise<readonly EffectiveSets[]> {
+  const { statements } = await readTimelines(rows, { keys });
+  const own = statements.filter((one) => one.environment === environment);
+  return [...Map.groupBy(own, keyOfPlace).values()].map((group) => {
+    const timeline = emptyTimeline();
+    for (const event of group.flatMap(({ events }) => events)) applyEvent(timeline, event);
+    const sets = [...timeline.started.values()]
+      .filter(({ set, record }) => isInForce(timeline, set) && !timeline.revoked.has(record))
+      .sort((a, b) => (a.time < b.time ? -1 : 1))
+      .map(({ set, record, time }) => ({ set, record, since: time }));
+    return { cluster: group[0]?.cluster ?? {}, latest: timeline.latest, sets };
+  });
+}
