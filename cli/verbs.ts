@@ -39,6 +39,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'check what already runs in a cluster',
     load: async () => (await import('./audit/audit.ts')).audit,
   },
+  publish: {
+    task: 'clusters',
+    summary: 'send a change, a statement or the Project to clusters',
+    load: async () => (await import('./publish/publish.ts')).publish,
+  },
   serve: {
     task: 'clusters',
     summary: 'serve the Kubernetes webhook',

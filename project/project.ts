@@ -13,6 +13,8 @@ import type { Installation } from './installation.ts';
 export interface Found {
   readonly project: Project;
   readonly directory: string;
+  /** For a Project from a registry: the folder that the paths of record sources are relative to. */
+  readonly home?: string;
 }
 
 /** The file that is loaded as the Project if no flag names another. */

@@ -64,6 +64,7 @@ const THREADS = {
   kept_worker: 'attest/tokens/kept_worker.ts',
   render_worker: 'engine/render/render_worker.ts',
   judging_worker: 'webhook/admission/judging_worker.ts',
+  sources_worker: 'webhook/sources/sources_worker.ts',
   reader_worker: 'webhook/connections/reader_worker.ts',
   checking_worker: 'webhook/checking/checking_worker.ts',
   auditing_worker: 'webhook/audit/auditing_worker.ts',

@@ -19,6 +19,13 @@ export const GAUGES = {
   coverage_gap_open: ['1 while the webhook configuration is missing, switched off or altered.'],
   coverage_gap_timestamp_seconds: ['When this replica last reported a coverage gap of this cause.', 'cause'],
   watch_age_seconds: ['Time since the API server last confirmed the objects of a watch.', 'watch'],
+  record_source_age_seconds: ['Time since a record source was last read completely.', 'source'],
+  record_source_up: ['1 if the last poll of a record source succeeded.', 'source'],
+  record_source_items: [
+    'Entries of a record source: changes, statements, and ignored ones.',
+    'source',
+    'kind',
+  ],
   audit_leader: ['1 on the replica that runs the audits.'],
   audit_last_success_timestamp_seconds: ['When the last complete audit ended.'],
   audit_duration_seconds: ['How long the last complete audit took.'],

@@ -17,6 +17,7 @@ export interface LogEvent {
     | 'certificate'
     | 'policies'
     | 'statements'
+    | 'sources'
     | 'ledger'
     | 'index'
     | 'checkpoint'

@@ -3,6 +3,7 @@
 // the size and time of each request. address.ts checks addresses before connecting, and credentials.ts finds the credentials for exactly
 // one host. Content counts only after its digest was computed from the bytes that were read.
 export type { NetworkRules } from './address.ts';
+export { type Collection, openCollection } from './collection.ts';
 export { type CredentialsOf, readDockerConfigs } from './credentials.ts';
 export { type Artefact, BUNDLE_LAYER, type Layer, PULL_LIMITS, pullArtefact } from './pull.ts';
 export { type NewLayer, pushArtefact } from './push.ts';

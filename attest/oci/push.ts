@@ -13,7 +13,16 @@ export interface NewLayer {
   readonly title?: string;
 }
 
+/** The content of an artefact to push. */
+export interface NewArtefact {
+  readonly artifactType?: string;
+  readonly layers: readonly NewLayer[];
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
 const CONFIG = { mediaType: 'application/vnd.oci.image.config.v1+json', bytes: Buffer.from('{}') } as const;
+/** The config of an artefact with a type. @see https://github.com/opencontainers/image-spec/blob/v1.1.1/manifest.md#guidance-for-an-empty-descriptor */
+const EMPTY = { ...CONFIG, mediaType: 'application/vnd.oci.empty.v1+json' } as const;
 
 /**
  * Pushes layers and a manifest that lists them, and returns the digest of the manifest. The same layers and annotations always give the
@@ -23,7 +32,7 @@ const CONFIG = { mediaType: 'application/vnd.oci.image.config.v1+json', bytes: B
  */
 export async function pushArtefact(
   reference: OciReference,
-  artefact: { readonly layers: readonly NewLayer[]; readonly annotations?: Readonly<Record<string, string>> },
+  artefact: NewArtefact,
   access: RegistryAccess,
 ): Promise<string> {
   const { tag } = reference;
@@ -37,7 +46,8 @@ export async function pushArtefact(
     JSON.stringify({
       schemaVersion: 2,
       mediaType: MANIFEST_TYPE,
-      config: descriptorOf(CONFIG),
+      ...(artefact.artifactType === undefined ? {} : { artifactType: artefact.artifactType }),
+      config: descriptorOf(artefact.artifactType === undefined ? CONFIG : EMPTY),
       layers: artefact.layers.map(descriptorOf),
       ...(artefact.annotations === undefined ? {} : { annotations: artefact.annotations }),
     }),

@@ -14,13 +14,21 @@ import { namespacesOf } from './namespaces.ts';
 export interface Scope {
   readonly found: { readonly project: Project; readonly directory: string } | undefined;
   readonly environment: string | undefined;
+  /** Whether the command reads its Project or a record source from a registry. */
+  readonly polls?: boolean;
+  /** Whether the Project is a signed release, which --allow-bundle can name. */
+  readonly isReleased?: boolean;
 }
 
 /**
  * Refuses flags about policies if there are no policies that they could affect.
  * @throws {UsageError}
  */
-export async function refuseIdleFlags(args: Args, io: Io, { found, environment }: Scope): Promise<void> {
+export async function refuseIdleFlags(
+  args: Args,
+  io: Io,
+  { found, environment, polls = false, isReleased = false }: Scope,
+): Promise<void> {
   namespacesOf(args); // reports a malformed glob before anything is loaded
   const policies = found?.project.policies ?? [];
   const references = [...args.list('policy'), ...policies.map(({ path }) => path)];
@@ -29,9 +37,10 @@ export async function refuseIdleFlags(args: Args, io: Io, { found, environment }
   );
   const more = {
     settings: () => bundleSettings(args, io, found),
-    speaks: asking === true || args.has('fix'),
+    speaks: asking === true || args.has('fix') || polls,
   };
-  await refuseIdleBundleFlags(args, references, more);
+  const has = (flag: string): boolean => args.has(flag) && !(isReleased && flag === 'allow-bundle');
+  await refuseIdleBundleFlags({ ...args, has }, references, more);
   // If an environment is chosen, the engine itself reports data that no policy reads, and more exactly.
   const isJudgedByPack = found === undefined || found.project.environments.length === 0;
   if (args.has('data') && references.length === 0 && isJudgedByPack && environment === undefined)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { createHash } from 'node:crypto';
-import { refuseForRecords, signStatement } from '../../attest/index.ts';
+import { refuseForRecords, type Signer, signStatement } from '../../attest/index.ts';
 import { readArchive } from '../../engine/archive/index.ts';
 import { readArchiveFile, readBundle } from '../../engine/policy/bundle/index.ts';
 import { type Release, releaseStatement } from '../../engine/policy/release/index.ts';
@@ -65,27 +65,34 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   };
   const { signer } = await openKey(keyRequest(args), io);
   refuseForRecords(signer);
-  const { payload, payloadType, signatures } = await signStatement(statementOf(release), signer);
-  const envelope = { payload, payloadType, signatures: [{ keyid: signer.keyId, sig: signatures[0].sig }] };
-  write(releaseFile(file), `${JSON.stringify(envelope)}\n`, 0o644);
+  write(releaseFile(file), await releaseEnvelope(statementOf(release, 'policy sign'), signer), 0o644);
   io.out(
     `${oneLine(`${releaseFile(file)}: ${name}`)} version ${release.version}, until ${release.expires}\n`,
   );
   return 0;
 }
 
+/** Signs the statement of a release, and returns its DSSE envelope as a line of JSON. */
+export async function releaseEnvelope(statement: Uint8Array, signer: Signer): Promise<string> {
+  const { payload, payloadType, signatures } = await signStatement(statement, signer);
+  const envelope = { payload, payloadType, signatures: [{ keyid: signer.keyId, sig: signatures[0].sig }] };
+  return `${JSON.stringify(envelope)}\n`;
+}
+
 const DAY_MS = 24 * 60 * 60 * 1000;
 
-function endOf(text: string, now: Date): string {
+/** Turns a number of days such as `90d` into a time. Any other text is returned as it is. */
+export function endOf(text: string, now: Date): string {
   const days = /^([1-9]\d{0,3})d$/.exec(text)?.[1];
   return days === undefined ? text : new Date(now.getTime() + Number(days) * DAY_MS).toISOString();
 }
 
-function statementOf(release: Release): Uint8Array {
+/** The statement of a release. @throws {UsageError} that points to the help of `verb` */
+export function statementOf(release: Release, verb: string): Uint8Array {
   try {
     return releaseStatement(release);
   } catch (cause) {
     if (!(cause instanceof RangeError)) throw cause;
-    throw new UsageError(cause.message, 'see countersign policy sign --help');
+    throw new UsageError(cause.message, `see countersign ${verb} --help`);
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { resolve } from 'node:path';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
@@ -36,6 +37,7 @@ import {
 } from './options.ts';
 import { PUBLISH_FLAGS, publishingOf } from './publishing.ts';
 import { NOT_PRINTED, namesOf, printManifest, REGISTRATION_FLAGS, registrationOf } from './registration.ts';
+import { following, openReleased, RELEASED_FLAGS, type Released } from './released.ts';
 
 export const serve: Verb = {
   name: 'serve',
@@ -54,9 +56,10 @@ export const serve: Verb = {
       help: "folder of key, ledger, CA and certificate (default the Project's ledger, or .countersign)",
     },
     project: {
-      value: 'FILE',
-      help: 'the Project (default countersign.yaml in this folder, if there is one)',
+      value: 'FILE|oci://…',
+      help: 'the Project, as a file or as published (default countersign.yaml in this folder, if there is one)',
     },
+    ...RELEASED_FLAGS,
     env: { value: 'NAME', help: 'evaluate every request for this environment, whatever its namespace' },
     ...CLUSTER_FLAG,
     warn: { help: 'without a Project: allow what rules would deny, and answer with a warning' },
@@ -128,17 +131,29 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       'see countersign serve --help',
     );
   const reader = openYamlReader(findInstallation().toolchain);
-  const found = clusterProject(args, findProject(args.text('project'), reader));
-  await refuseIdleFlags(args, io, { found, environment: args.text('env') });
+  const released = await openReleased(args, io, (file) => clusterProject(args, findProject(file, reader)));
+  const found = clusterProject(args, findProject(released?.file() ?? args.text('project'), reader));
+  const polls = released !== undefined || found?.project.recordSources?.some((source) => 'oci' in source);
+  await refuseIdleFlags(args, io, {
+    found,
+    environment: args.text('env'),
+    polls: polls === true,
+    isReleased: released !== undefined,
+  });
   refuseWithoutEnvironments(args, found);
-  const ledger = ledgerPlace(args, found);
+  // The folder of a published Project is replaced with each release, so nothing is written there.
+  const home = found && released ? { ...found, directory: resolve('.') } : found;
+  const ledger = ledgerPlace(args, home);
   if (!args.has('print-manifest'))
-    return startAndWait(args, { ledger, found, publishing: publishingOf(args, found) }, io);
+    return startAndWait(args, { ledger, found, released, publishing: publishingOf(args, home) }, io);
   const idle = Object.keys(serve.flags).filter((flag) => args.has(flag) && NOT_PRINTED.has(flag));
   if (idle.length > 0)
     io.err(`note: --print-manifest ignores ${idle.map((flag) => `--${flag}`).join(', ')}\n`);
   const judge = (): JudgeSettings =>
-    judgeSettings(args, { installation: findInstallation(), hasProject: found !== undefined }, io);
+    following(
+      judgeSettings(args, { installation: findInstallation(), hasProject: found !== undefined }, io),
+      released,
+    );
   return printManifest(args, { state: ledger.state, project: found?.project, judge }, io);
 }
 
@@ -147,9 +162,14 @@ interface Place {
   readonly ledger: LedgerPlace;
   readonly publishing: Publishing | undefined;
   readonly found: ReturnType<typeof findProject>;
+  readonly released: Released | undefined;
 }
 
-async function startAndWait(args: Args, { ledger, publishing, found }: Place, io: Io): Promise<ExitCode> {
+async function startAndWait(
+  args: Args,
+  { ledger, publishing, found, released }: Place,
+  io: Io,
+): Promise<ExitCode> {
   const installation = findInstallation();
   const { host, port } = listenOf(args);
   const system = hostOf(io);
@@ -160,7 +180,7 @@ async function startAndWait(args: Args, { ledger, publishing, found }: Place, io
     port,
     ...optionsOf(args, host),
     memory: io.memory ?? 0,
-    judge: judgeSettings(args, { installation, hasProject: found !== undefined }, io),
+    judge: following(judgeSettings(args, { installation, hasProject: found !== undefined }, io), released),
     project: found?.project,
     ledger,
     key: async () =>
@@ -169,16 +189,16 @@ async function startAndWait(args: Args, { ledger, publishing, found }: Place, io
     registration: await registrationOf(args),
     threads: threadsOf(args),
     readers: readersOf(args, io),
-    refreshMs: refreshOf(args),
+    refreshMs: refreshOf(args) ?? released?.refreshMs,
     publishing,
     audit: auditOf(args),
     connection: await connectionOf(args, io),
     system,
     reports: reportsOf(io),
-    loading: (load) => withProgress(io, 'compiling policies', load),
+    loading: (load) => withProgress(io, 'compiling policies', () => released?.serve(load) ?? load()),
     // Registered before the server listens, so that an early signal is not lost and requests in progress are finished.
     starting: () => {
-      stopped = new Promise<void>((resolve) => io.onStop(resolve));
+      stopped = new Promise<void>((stop) => io.onStop(stop));
     },
   });
   io.out(`listening on ${server.url}\n`);

@@ -48,10 +48,14 @@ export interface Derived {
 }
 
 /** A place that is polled for change bundles and signed statements. */
-export type RecordSource =
+export type RecordSource = (
   | { readonly oci: string }
   | { readonly folder: string }
-  | { readonly ledger: string };
+  | { readonly ledger: string }
+) & {
+  /** The pause between two polls, such as `10s`. Default: `3s`. */
+  readonly every?: string;
+};
 
 /** A cluster by its name and the uid of its namespace kube-system. */
 export interface EnrolledCluster {

@@ -5,7 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { AttestError } from '../../attest/error.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { EngineError } from '../../engine/index.ts';
-import type { Standing } from '../../engine/people/index.ts';
+import type { Standing, StatementFile } from '../../engine/people/index.ts';
 import type { PackedRules } from '../../engine/review/packed.ts';
 import type { Found } from '../../project/project.ts';
 import type { Log } from '../log.ts';
@@ -59,6 +59,8 @@ export interface Rereading {
   readonly retryMs?: number;
   /** The cache of earlier readings of this Project. Pass the same object to every call. */
   readonly readings: Readings;
+  /** Gives the statements of the record sources. */
+  readonly published?: (() => readonly StatementFile[]) | undefined;
 }
 
 const TRIES = 3;
@@ -70,11 +72,11 @@ const RETRY_MS = 500;
  */
 export async function reread(
   before: Standings,
-  { found, now, retryMs, readings }: Rereading,
+  { found, now, retryMs, readings, published }: Rereading,
 ): Promise<Standings> {
   const read = async (environment: Environment, was: Standing, tries: number): Promise<Standing> => {
     try {
-      return await standingNow(environment, { found, now: now(), readings });
+      return await standingNow(environment, { found, now: now(), readings, published: published?.() });
     } catch (error) {
       if (!(error instanceof EngineError || error instanceof AttestError)) throw error;
       if (tries <= 1) return unreadable(was, error.message);

@@ -3,9 +3,9 @@
 // second, which is too long to repeat every ten seconds.
 
 import type { Environment } from '../../engine/context/project.ts';
-import type { Standing } from '../../engine/people/index.ts';
-import { gatherFor, loginIssuer, statementsFolder, trustOf } from '../../project/people/standing.ts';
-import { fileState, folderState } from '../../project/people/statements.ts';
+import { gather, type Standing, type StatementFile } from '../../engine/people/index.ts';
+import { loginIssuer, provedFile, statementsFolder, trustOf } from '../../project/people/standing.ts';
+import { fileState, folderState, statementFiles } from '../../project/people/statements.ts';
 import type { Found } from '../../project/project.ts';
 
 /** The statements of one environment, and the time for which they may be reused. */
@@ -19,22 +19,34 @@ interface Reading {
 /** The last reading of each environment of one Project, by name. */
 export type Readings = Map<string, Reading>;
 
+interface StandingQuestion {
+  readonly found: Found;
+  readonly now: Date;
+  readonly readings: Readings;
+  /** The statements of the record sources. Each name states the digest of its file. */
+  readonly published?: readonly StatementFile[] | undefined;
+}
+
 /** The longest time without reading the files, in case a file system hides a change. */
 const LONGEST_MS = 3 * 60 * 1000;
 
 /** The valid statements for an environment. Reads them again if a file changed or the cache expired. Rejects as `gatherFor` does */
 export async function standingNow(
   environment: Environment,
-  { found, now, readings }: { readonly found: Found; readonly now: Date; readonly readings: Readings },
+  { found, now, readings, published = [] }: StandingQuestion,
 ): Promise<Standing> {
   // Taken before reading, so that the next call notices a change that happens meanwhile.
-  const files = stateOf(found);
+  const files = stateOf(found, published);
   const nowMs = now.getTime();
   const last = readings.get(environment.name);
   const isGood = last !== undefined && last.fromMs <= nowMs && nowMs < last.untilMs;
   if (isGood && files !== undefined && last.files === files) return last.standing;
   readings.delete(environment.name);
-  const { standing } = await gatherFor({ found, environment, folders: [], now });
+  const { project } = found;
+  const folder = statementsFolder(found);
+  const all = [...(folder === undefined ? [] : statementFiles(folder, true)), ...published];
+  const proved = await Promise.all(all.map((file) => provedFile(file, project, now)));
+  const { standing } = gather(proved, { project, environment, trust: trustOf(project), at: now });
   if (files !== undefined)
     readings.set(environment.name, {
       files,
@@ -46,11 +58,15 @@ export async function standingNow(
 }
 
 /** The state of the files. Undefined if it cannot be determined; reading the files then reports the error. */
-function stateOf(found: Found): string | undefined {
+function stateOf(found: Found, published: readonly StatementFile[]): string | undefined {
   const folder = statementsFolder(found);
   const keys = loginIssuer(found.project)?.jwks.file;
   try {
-    return JSON.stringify([folder && folderState(folder), keys && fileState(keys)]);
+    return JSON.stringify([
+      folder && folderState(folder),
+      keys && fileState(keys),
+      published.map(({ name }) => name),
+    ]);
   } catch {
     return undefined;
   }

@@ -7,6 +7,7 @@
 // - connection.ts is the only file that uses the driver.
 // - probe.ts tests whether the database can be written, and measures the ledger.
 // - uses.ts records which tokens were used, for all servers of the ledger.
+// - published.ts keeps change bundles and signed statements beside the ledger.
 export {
   drainPostgres,
   openPostgresLedger,
@@ -15,5 +16,6 @@ export {
   type PostgresOptions,
 } from './ledger.ts';
 export { openDatabaseProbe } from './probe.ts';
+export { openPublished } from './published.ts';
 export { openPostgresRecorder } from './recorder.ts';
 export { sharedUses } from './uses.ts';

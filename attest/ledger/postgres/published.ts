@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps named files beside a ledger in PostgreSQL. They are not part of the log, so rows may be deleted.
+import { bytesOf, textOf } from './columns.ts';
+import { type Database, openDatabase } from './connection.ts';
+
+/** The files in one database. Every method rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_FULL | LEDGER_CORRUPT */
+export interface PublishedFiles {
+  /** All names. Undefined if nothing was ever stored in this database. */
+  names(): Promise<readonly string[] | undefined>;
+  /** The bytes. Undefined if the file is missing or has more than `maxBytes`. */
+  get(name: string, maxBytes: number): Promise<Uint8Array | undefined>;
+  put(name: string, bytes: Uint8Array): Promise<void>;
+  close(): Promise<void>;
+}
+
+const SCHEMA = `
+  SELECT pg_advisory_xact_lock(7305447019);
+  CREATE SCHEMA IF NOT EXISTS countersign;
+  CREATE TABLE IF NOT EXISTS countersign.published (name text PRIMARY KEY, bytes bytea NOT NULL, since timestamptz NOT NULL DEFAULT now());`;
+const THERE = "SELECT to_regclass('countersign.published') IS NOT NULL AS there";
+const NAMES = 'SELECT name FROM countersign.published ORDER BY since DESC';
+const GET = 'SELECT bytes FROM countersign.published WHERE name = $1 AND length(bytes) <= $2';
+const PUT = `
+  INSERT INTO countersign.published AS kept (name, bytes) VALUES ($1, $2)
+  ON CONFLICT (name) DO UPDATE SET bytes = excluded.bytes WHERE kept.bytes <> excluded.bytes`;
+
+/** Opens the files without connecting yet. Only `put` creates the table, so a reader needs no right but SELECT. */
+export function openPublished(url: string): PublishedFiles {
+  let opening: Promise<Database> | undefined;
+  const opened = (): Promise<Database> => {
+    opening ??= openDatabase(url, 1).catch((error: unknown) => {
+      opening = undefined;
+      throw error;
+    });
+    return opening;
+  };
+  const ask = async (text: string, ...values: readonly unknown[]) => (await opened()).ask({ text }, values);
+  const isThere = async (): Promise<boolean> => (await ask(THERE))[0]?.['there'] === true;
+  return {
+    names: async () => ((await isThere()) ? (await ask(NAMES)).map((row) => textOf(row['name'])) : undefined),
+    get: async (name, maxBytes) => (await ask(GET, name, maxBytes)).map((row) => bytesOf(row['bytes']))[0],
+    put: async (name, bytes) => {
+      if (!(await isThere())) await (await opened()).transact((inOne) => inOne({ text: SCHEMA }));
+      await ask(PUT, name, Buffer.from(bytes));
+    },
+    close: async () => (await opening?.catch(() => undefined))?.close(),
+  };
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a change bundle or a signed statement, and verifies it as a cluster will.
+import { contentOf, noBundle } from '../../engine/approved/files.ts';
+import {
+  type ApprovedSet,
+  type ChangeFiles,
+  claimedRecord,
+  RECORD_FILE,
+  type Refusal,
+} from '../../engine/approved/index.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { changeItem, type Item, itemOf, MAX_ITEM_BYTES } from '../../project/changes/items.ts';
+import { readChange } from '../../project/changes/read.ts';
+import { claimOf, signerOf, UNKNOWN_STATEMENT } from '../../project/changes/statement.ts';
+import { verifyChange } from '../../project/changes/verify.ts';
+import { readLarge } from '../../project/files/read.ts';
+import { statementsFolder } from '../../project/people/standing.ts';
+import { statementFiles } from '../../project/people/statements.ts';
+import type { Found } from '../../project/project.ts';
+import { UsageError } from '../exit.ts';
+
+interface Verifying {
+  /** Without a Project, only the format and the digests are checked. */
+  readonly found: Found | undefined;
+  readonly now: Date;
+  /** Accepts a change that can no longer start. */
+  readonly isEarlier: boolean;
+}
+
+/** An item, and the reason if clusters would not accept it. */
+export interface Published {
+  readonly item: Item;
+  readonly refusal: Refusal | undefined;
+}
+
+/** Rejects with {EngineError} CHANGE_SHAPE | INPUT_UNREADABLE | INPUT_TOO_LARGE; {UsageError} */
+export async function readPublished(path: string, verifying: Verifying): Promise<Published> {
+  if (!/\.json$/i.test(path)) {
+    const files = readChange(path);
+    return { refusal: await changeRefusal(files, verifying), item: changeItem(files) };
+  }
+  if (verifying.isEarlier)
+    throw new UsageError('--earlier has no effect: this is a statement', 'leave it out');
+  const item = itemOf('statement', readLarge(path, MAX_ITEM_BYTES.statement).bytes);
+  return { item, refusal: await statementRefusal(item.bytes, verifying) };
+}
+
+async function statementRefusal(bytes: Uint8Array, { found, now }: Verifying): Promise<Refusal | undefined> {
+  const claimed = claimOf(bytes);
+  if (claimed === undefined)
+    return claimedRecord(bytes) === undefined
+      ? { message: UNKNOWN_STATEMENT }
+      : {
+          message: 'a record travels only with its objects',
+          remedy: 'publish the folder that check --bundle writes',
+        };
+  if (found === undefined) return undefined;
+  if (!hasEnvironment(found.project, claimed.environment)) return unknownEnvironment(claimed.environment);
+  const signer = await signerOf({ name: '', bytes, isOwn: false }, found.project, now);
+  return typeof signer === 'string' ? { message: signer } : undefined;
+}
+
+async function changeRefusal(files: ChangeFiles, verifying: Verifying): Promise<Refusal | undefined> {
+  const { found, now } = verifying;
+  const { record, mismatch } = contentOf(files);
+  const claimed = claimedRecord(record);
+  if (claimed === undefined) throw noBundle(`${RECORD_FILE} is not a signed record`);
+  if (found === undefined) return mismatch === undefined ? undefined : { message: mismatch };
+  const environment = found.project.environments.find(({ name }) => name === claimed.environment);
+  const folder = statementsFolder(found);
+  const set =
+    environment &&
+    (await verifyChange(files, {
+      found,
+      environments: [environment],
+      cluster: environment.cluster,
+      // Only a cluster knows which policies it has in force.
+      policies: new Map([[environment.name, []]]),
+      statements: folder === undefined ? [] : statementFiles(folder, true),
+      now,
+    }));
+  if (set === undefined) return unknownEnvironment(claimed.environment);
+  return set.refusal ?? set.revoked ?? (verifying.isEarlier ? undefined : lateRefusal(set, now));
+}
+
+function lateRefusal({ startRefusal, startBy = '' }: ApprovedSet, now: Date): Refusal | undefined {
+  const isLate = Date.parse(startBy) < now.getTime();
+  const message = startRefusal?.message ?? (isLate ? `it had to be applied by ${startBy}` : undefined);
+  const remedy = 'approve and check the change again; if clusters already run it, add --earlier';
+  return message === undefined ? undefined : { message, remedy };
+}
+
+const hasEnvironment = ({ environments }: Project, wanted: string): boolean =>
+  environments.some(({ name }) => name === wanted);
+
+const unknownEnvironment = (name: string | undefined): Refusal => ({
+  message:
+    name === undefined
+      ? 'its record names no environment'
+      : `it is for environment ${JSON.stringify(name)}, which the Project does not have`,
+  remedy: 'name the Project of the cluster with --project FILE',
+});

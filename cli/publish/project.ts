@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// Publishes a Project with its files as a signed release.
+import { refuseForRecords } from '../../attest/index.ts';
+import { parseOciReference } from '../../attest/oci/index.ts';
+import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { registryAccess } from '../../project/bundles/registry.ts';
+import { findProject } from '../../project/project.ts';
+import { pushProject, releaseNameOf } from '../../project/released/artefact.ts';
+import { packProject } from '../../project/released/pack.ts';
+import { archiveDigest } from '../../project/released/pins.ts';
+import type { Args, Flags } from '../args.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { bundleSettings } from '../flags/bundles.ts';
+import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
+import { hostOf, type Io } from '../io.ts';
+import { endOf, releaseEnvelope, statementOf } from '../policy/sign.ts';
+import { openKey } from '../sign/key.ts';
+
+export const PROJECT_FLAGS: Flags = {
+  key: {
+    value: 'FILE|URI',
+    help: 'private key that signs the Project (ECDSA P-256, in PEM or cosign format, or in a KMS)',
+  },
+  ...PASSWORD_FLAG,
+  release: {
+    value: 'N',
+    help: 'version of the release, which must grow each time (default: the seconds since 1970)',
+  },
+  expires: {
+    value: 'TIME',
+    help: 'until when a server may begin to use it: a time, or a number of days (default 365d)',
+  },
+};
+
+interface Given {
+  readonly path: string;
+  readonly target: string | undefined;
+  readonly reader: YamlReader;
+}
+
+const EXAMPLE =
+  'countersign publish countersign.yaml oci://registry.example/shop/project:production --key FILE';
+
+export async function publishProject({ path, target, reader }: Given, args: Args, io: Io): Promise<ExitCode> {
+  const found = findProject(path, reader);
+  if (found === undefined || target?.startsWith('oci://') !== true)
+    throw new UsageError('a Project must be published to oci://REGISTRY/REPOSITORY:TAG', EXAMPLE);
+  if (!args.has('key'))
+    throw new UsageError('--key is missing: a Project is published as a signed release', EXAMPLE);
+  const reference = parseOciReference(target);
+  const { archive, count } = packProject(path, found);
+  const version = args.text('release') ?? String(Math.floor(io.now().getTime() / 1000));
+  const release = {
+    name: releaseNameOf(reference),
+    version: /^\d+$/.test(version) ? Number(version) : Number.NaN,
+    expires: endOf(args.text('expires') ?? '365d', io.now()),
+    roots: [],
+    digest: archiveDigest(archive),
+  };
+  const statement = statementOf(release, 'publish');
+  if (Date.parse(release.expires) <= io.now().getTime())
+    throw new UsageError(
+      `--expires ${release.expires} is in the past`,
+      'name a later time, or a number of days such as 90d',
+    );
+  const { signer } = await openKey(keyRequest(args), io);
+  refuseForRecords(signer);
+  const signed = { archive, release: Buffer.from(await releaseEnvelope(statement, signer)) };
+  const digest = await pushProject(reference, signed, registryAccess(bundleSettings(args, io, found)));
+  const { note } = hostOf(io);
+  note(
+    `Project sha256:${found.project.digest} in ${count} ${count === 1 ? 'file' : 'files'}: release ${release.version}, until ${release.expires}`,
+  );
+  note(`a server accepts it with --project-key ${signer.publicKeyPem.replace(/-----[A-Z ]+-----|\s/g, '')}`);
+  io.out(`${reference.name}@${digest}\n`);
+  return 0;
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+// `countersign publish`: items.ts reads and verifies a change or a statement, targets.ts stores it, and project.ts releases a Project.
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { findProject } from '../../project/project.ts';
+import { type Args, about, type Verb } from '../args.ts';
+import { oneLine } from '../escape/log.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { REMOTE_FLAGS } from '../flags/bundles.ts';
+import { hostOf, type Io } from '../io.ts';
+import { readPublished } from './items.ts';
+import { PROJECT_FLAGS, publishProject } from './project.ts';
+import { putAll, targetsOf } from './targets.ts';
+
+export const publish: Verb = {
+  name: 'publish',
+  summary: 'Sends a change bundle, a signed statement or the Project to a place that clusters read.',
+  positionals: 'BUNDLE|STATEMENT.json|PROJECT.yaml [TARGET]',
+  details:
+    'TARGET is oci://REGISTRY/REPOSITORY, a folder, or the PostgreSQL URL of a ledger. Default: the recordSources of the Project.\nExit code 1 means that it does not verify against the Project, and nothing was published. Publishing it twice changes nothing.\nA Project is signed with --key, and goes to oci://REGISTRY/REPOSITORY:TAG with its policies, data and statements.',
+  flags: {
+    project: {
+      value: 'FILE',
+      help: 'the Project to verify against (default countersign.yaml in this folder, if there is one)',
+    },
+    earlier: { help: 'publish a change that can no longer start, for clusters where it already runs' },
+    ...REMOTE_FLAGS,
+    ...about('publishing a Project', PROJECT_FLAGS),
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const [path, target, more] = args.positionals;
+  if (path === undefined || more !== undefined)
+    throw new UsageError(
+      'publish takes one bundle, statement or Project, and at most one target',
+      'countersign publish change/ oci://registry.example/shop/changes',
+    );
+  const reader = openYamlReader(findInstallation().toolchain);
+  if (/\.ya?ml$/i.test(path)) {
+    refuseFlags(args, ['project', 'earlier'], 'a Project is published');
+    return publishProject({ path, target, reader }, args, io);
+  }
+  refuseFlags(args, Object.keys(PROJECT_FLAGS), 'only a Project is signed when it is published');
+  const found = findProject(args.text('project'), reader);
+  const targets = targetsOf(target, found);
+  const { item, refusal } = await readPublished(path, {
+    found,
+    now: io.now(),
+    isEarlier: args.has('earlier'),
+  });
+  if (refusal !== undefined) {
+    io.err(`refused: ${oneLine(`${JSON.stringify(path)} was not published: ${refusal.message}`)}\n`);
+    if (refusal.remedy !== undefined) io.err(`hint: ${oneLine(refusal.remedy)}\n`);
+    return 1;
+  }
+  if (found === undefined)
+    hostOf(io).warn(
+      `the signature of ${JSON.stringify(path)} was not verified, because there is no Project`,
+      'name one with --project FILE; each cluster verifies it anyway',
+    );
+  await putAll(item, targets, { args, io, found });
+  return 0;
+}
+
+function refuseFlags(args: Args, flags: readonly string[], why: string): void {
+  const idle = flags.find((flag) => args.has(flag));
+  if (idle !== undefined) throw new UsageError(`--${idle} has no effect: ${why}`, 'leave it out');
+}

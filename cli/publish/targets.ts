@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// The places that a change or a statement is published to.
+import { existsSync } from 'node:fs';
+import { EngineError } from '../../engine/index.ts';
+import { registryAccess } from '../../project/bundles/registry.ts';
+import { messageOf } from '../../project/cause.ts';
+import type { Item } from '../../project/changes/items.ts';
+import {
+  addressOf,
+  isDatabaseUrl,
+  openStore,
+  type StoreAddress,
+} from '../../project/changes/stores/index.ts';
+import type { Found } from '../../project/project.ts';
+import type { Args } from '../args.ts';
+import { oneLine } from '../escape/log.ts';
+import { UsageError } from '../exit.ts';
+import { bundleSettings } from '../flags/bundles.ts';
+import { hostOf, type Io } from '../io.ts';
+
+/** A target, and whether the command line names it. Only a named folder is created. */
+interface Target extends StoreAddress {
+  readonly isNamed: boolean;
+}
+
+/** The named target, or else the record sources of the Project. @throws {UsageError} */
+export function targetsOf(text: string | undefined, found: Found | undefined): readonly Target[] {
+  if (text !== undefined) return [{ ...namedAddress(text), isNamed: true }];
+  const url = found?.project.ledger?.url;
+  // The server's own state folder is not on this machine.
+  const sources = (found?.project.recordSources ?? []).filter(
+    (source) => !('ledger' in source && source.ledger === 'own' && url === undefined),
+  );
+  if (found === undefined || sources.length === 0)
+    throw new UsageError(
+      'a target is required, because no Project lists a record source that can be written from here',
+      'add oci://REGISTRY/REPOSITORY, a folder or the PostgreSQL URL of a ledger to the command',
+    );
+  const own = { state: '', ...(url === undefined ? {} : { url }) };
+  return sources.map((source) => ({ ...addressOf(source, found.directory, own), isNamed: false }));
+}
+
+function namedAddress(text: string): StoreAddress {
+  if (isDatabaseUrl(text)) return addressOf({ ledger: text }, '.', { state: '' });
+  if (text.startsWith('oci://')) return addressOf({ oci: text }, '.', { state: '' });
+  // The text is not shown, because a URL may hold a password.
+  if (/^[a-z][a-z0-9+]*:\/\//i.test(text))
+    throw new UsageError(
+      'the target must be oci://…, postgres://… or a folder',
+      'see countersign publish --help',
+    );
+  return { kind: 'folder', name: text, at: text };
+}
+
+interface Command {
+  readonly args: Args;
+  readonly io: Io;
+  readonly found: Found | undefined;
+}
+
+/** Stores an item in each target and prints its address there. A target that fails does not keep the item from the others. */
+export async function putAll(item: Item, targets: readonly Target[], command: Command): Promise<void> {
+  const { args, io } = command;
+  const idle = ['plain-http', 'allow-private', 'token-service'].find((flag) => args.has(flag));
+  if (idle !== undefined && targets.every(({ kind }) => kind !== 'registry'))
+    throw new UsageError(`--${idle} has no effect: no target is oci://…`, 'leave it out');
+  const results = await Promise.allSettled(targets.map((target) => put(item, target, command)));
+  for (const result of results) if (result.status === 'fulfilled') io.out(`${oneLine(result.value)}\n`);
+  const [first, ...others] = results.filter((result) => result.status === 'rejected');
+  for (const { reason } of others) hostOf(io).warn(messageOf(reason));
+  if (first !== undefined) throw first.reason;
+}
+
+async function put(item: Item, target: Target, { args, io, found }: Command): Promise<string> {
+  const { kind, name, at, isNamed } = target;
+  if (!isNamed && (kind === 'folder' || kind === 'state') && !existsSync(kind === 'folder' ? at : `${at}/..`))
+    throw new EngineError(
+      'INPUT_UNREADABLE',
+      `the record source ${JSON.stringify(name)} is missing on this machine`,
+      {
+        hint: 'create or mount its folder, or name a target',
+      },
+    );
+  const store = openStore(target, () => registryAccess(bundleSettings(args, io, found)));
+  try {
+    return await store.put(item);
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+// `serve --project oci://…`: the server follows a signed Project, and its command line pins who may sign.
+import { resolve } from 'node:path';
+import { AttestError } from '../../attest/error.ts';
+import { parseOciReference } from '../../attest/oci/index.ts';
+import { EngineError } from '../../engine/index.ts';
+import { registryAccess } from '../../project/bundles/registry.ts';
+import { readSource } from '../../project/files/read.ts';
+import { releaseNameOf } from '../../project/released/artefact.ts';
+import { type FollowedProject, followProject, type ReleasedProject } from '../../project/released/follow.ts';
+import { type ProjectPins, signersTrust } from '../../project/released/pins.ts';
+import type { JudgeSettings, WebhookSettings } from '../../webhook/index.ts';
+import type { Args, Flags } from '../args.ts';
+import { UsageError } from '../exit.ts';
+import { bundleSettings } from '../flags/bundles.ts';
+import { hostOf, type Io, logOf } from '../io.ts';
+
+export const RELEASED_FLAGS: Flags = {
+  'project-key': {
+    value: 'KEY',
+    multiple: true,
+    needs: ['project'],
+    help: 'public key that must have signed a Project at oci://…: as PEM, as the base64 in a PEM, or as a file',
+  },
+  'project-min-release': {
+    value: 'N',
+    needs: ['project-key'],
+    help: 'oldest release of the Project that is accepted, even with an empty state folder',
+  },
+  'project-name': {
+    value: 'NAME',
+    needs: ['project-key'],
+    help: 'name that the release was signed with, if it was copied (default project/REPOSITORY/TAG)',
+  },
+};
+
+/** A published Project in a running server. */
+export interface Released {
+  /** The file of the Project to load. */
+  readonly file: () => string;
+  /** Runs the first load, and makes each refresh fetch the Project first. */
+  readonly serve: NonNullable<WebhookSettings['loading']>;
+  readonly refreshMs: number;
+}
+
+/**
+ * Fetches the Project that `--project` names, or else takes the last good one. Undefined if the flag names a file.
+ * @param read throws if this program cannot use the Project in a file
+ */
+export async function openReleased(
+  args: Args,
+  io: Io,
+  read: (file: string) => unknown,
+): Promise<Released | undefined> {
+  const [text, state] = [args.text('project'), args.text('state')];
+  if (text?.startsWith('oci://') !== true) {
+    if (!args.has('project-key')) return undefined;
+    throw new UsageError(
+      '--project-key has no effect: the Project is a file',
+      'leave it out, or use --project oci://…',
+    );
+  }
+  const pins = pinsOf(text, args);
+  if (state === undefined)
+    throw new UsageError(
+      '--project oci://… requires --state',
+      'add --state DIR: the last good Project is kept there',
+    );
+  const followed = followProject(pins, {
+    state,
+    now: io.now,
+    access: () => registryAccess(bundleSettings(args, io)),
+  });
+  try {
+    const newest = await followed.newest();
+    read(newest.file);
+    return serving(newest, followed, io);
+  } catch (error) {
+    const good =
+      error instanceof EngineError || error instanceof AttestError ? followed.lastGood() : undefined;
+    if (good === undefined || !(error instanceof Error)) throw error;
+    hostOf(io).warn(`the last good Project stays in use: ${error.message}`);
+    return serving(good, followed, io);
+  }
+}
+
+const WARN_MS = 30 * 86_400_000;
+
+function serving(first: ReleasedProject, followed: FollowedProject, io: Io): Released {
+  const log = logOf(io);
+  let wanted = first;
+  let told = '';
+  function used(): void {
+    followed.remember(wanted);
+    const { pulled, release } = wanted;
+    const isEnding = release !== undefined && Date.parse(release.expires) - io.now().getTime() < WARN_MS;
+    const telling = `${pulled.digest} ${isEnding ? io.now().toISOString().slice(0, 10) : ''}`;
+    if (telling === told) return;
+    told = telling;
+    const message = `the published Project is in use${isEnding ? '; publish it again, because new replicas refuse it once it expires' : ''}`;
+    const of = release && { release: release.version, expires: release.expires };
+    log({ level: isEnding ? 'warn' : 'info', event: 'policies', message, digest: pulled.digest, ...of });
+  }
+  return {
+    file: () => wanted.file,
+    refreshMs: 30_000,
+    serve: async (load) => {
+      let policies = await load();
+      const good = policies.notReady().length > 0 ? followed.lastGood() : undefined;
+      if (good !== undefined && good.file !== wanted.file) {
+        hostOf(io).warn('the last good Project stays in use: the newest one cannot be loaded');
+        wanted = good;
+        policies = await load();
+      }
+      if (policies.notReady().length === 0) used();
+      const { refresh } = policies;
+      if (refresh === undefined) return policies;
+      const run = async (): Promise<void> => {
+        // A server without policies tries its Project again even if the registry is down.
+        wanted = await followed
+          .newest()
+          .catch((error: unknown) => (refresh.hasGood() ? Promise.reject(error) : wanted));
+        await refresh.run();
+        used();
+      };
+      return { ...policies, refresh: { ...refresh, run } };
+    },
+  };
+}
+
+/** The settings of a server whose Project may be a published one. Its file changes with each release. */
+export const following = (settings: JudgeSettings, released: Released | undefined): JudgeSettings =>
+  released === undefined
+    ? settings
+    : {
+        ...settings,
+        get projectFile() {
+          return released.file();
+        },
+        inCluster: (found) => settings.inCluster(found && { ...found, home: resolve('.') }),
+      };
+
+function pinsOf(text: string, args: Args): ProjectPins {
+  const reference = parseOciReference(text);
+  const keys = args.list('project-key').map(pemOf);
+  if (keys.length === 0 && reference.digest === undefined)
+    throw new UsageError(
+      'a Project in a registry must be pinned, because anybody who can push could replace it',
+      'add --project-key with the public key of its signer, or add @sha256:… to the reference',
+    );
+  const least = args.text('project-min-release') ?? '0';
+  if (!/^\d{1,15}$/.test(least))
+    throw new UsageError(
+      `--project-min-release ${JSON.stringify(least)} must be a whole number`,
+      'publish prints the release',
+    );
+  return {
+    reference,
+    trust: keys.length === 0 ? undefined : signersTrust(keys),
+    name: args.text('project-name') ?? releaseNameOf(reference),
+    least: Number(least),
+    allowed: args.list('allow-bundle'),
+  };
+}
+
+function pemOf(key: string): string {
+  if (/^M[A-Za-z0-9+/]{50,}={0,2}$/.test(key))
+    return `-----BEGIN PUBLIC KEY-----\n${key}\n-----END PUBLIC KEY-----\n`;
+  return key.includes('-----BEGIN') ? key : Buffer.from(readSource(key).bytes).toString();
+}

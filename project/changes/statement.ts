@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies one published statement. Besides the statements of people, it may be a record that revokes an earlier record.
+import { claimedRecord } from '../../engine/approved/index.ts';
+import { undeliveredIn } from '../../engine/approved/revoked.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { type Claimed, claimedBy } from '../../engine/people/claimed.ts';
+import { isSigned, readSigned, type Signed, type StatementFile } from '../../engine/people/index.ts';
+import { provedFile, trustOf } from '../people/standing.ts';
+
+export const UNKNOWN_STATEMENT = 'it is not a statement of a known kind and version';
+
+/** What a file claims to be, without any verification. A revoking record counts as a revocation. */
+export function claimOf(bytes: Uint8Array): Claimed | undefined {
+  const claimed = claimedBy(bytes);
+  if (claimed !== undefined) return claimed;
+  const { environment, revokes } = claimedRecord(bytes) ?? {};
+  if (environment === undefined || revokes === undefined) return undefined;
+  return { kind: 'revocation', environment, payload: bytes, predicate: {}, subject: revokes };
+}
+
+/** The signer of a statement, or the reason why the Project does not accept it. @throws {AttestError} TRUST_SHAPE | TOKEN_KEYS */
+export async function signerOf(
+  file: StatementFile,
+  project: Project,
+  now: Date,
+): Promise<Pick<Signed, 'person' | 'how'> | string> {
+  const trust = trustOf(project);
+  const { environment, revokes } = claimedRecord(file.bytes) ?? {};
+  if (environment !== undefined && revokes !== undefined)
+    return undeliveredIn([file], { trust, environment }).size > 0
+      ? { person: 'the key for records', how: 'key' }
+      : 'the revoking record is not signed by a trusted key, or is missing from the ledger';
+  const signed = readSigned(await provedFile(file, project, now), {
+    trust,
+    people: project.people ?? [],
+    at: now,
+  });
+  return isSigned(signed) ? { person: signed.person, how: signed.how } : signed.reason;
+}

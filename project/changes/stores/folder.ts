@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+// A folder as a store. Besides published items, it may hold what people copied there: bundles as folders or archives, and statements.
+import { existsSync, mkdirSync, statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { EngineError } from '../../../engine/index.ts';
+import { codeOf, whyOf } from '../../cause.ts';
+import { readLarge } from '../../files/read.ts';
+import { writeWhole, writing } from '../../files/whole.ts';
+import { fileState, folderState } from '../../people/statements.ts';
+import { changeItem, type ItemKind, itemFile, itemIdOf, itemOf, MAX_ITEM_BYTES } from '../items.ts';
+import { readChange } from '../read.ts';
+import { type Entry, entriesNamed, type Store } from './store.ts';
+
+/**
+ * Opens a folder. The methods reject with {EngineError} INPUT_UNREADABLE
+ * @param isLazy whether the folder is created by the first item, so that only the folder above it must exist
+ */
+export function folderStore(folder: string, isLazy = false): Store {
+  return {
+    list: async () => {
+      const names = await readdir(folder).catch((cause: unknown) => {
+        if (isLazy && codeOf(cause) === 'ENOENT' && existsSync(dirname(folder))) return undefined;
+        throw new EngineError('INPUT_UNREADABLE', `cannot read ${JSON.stringify(folder)}: ${whyOf(cause)}`, {
+          cause,
+          hint: 'create or mount the folder, or correct recordSources in the Project',
+        });
+      });
+      if (names === undefined) return undefined;
+      const copied = names.filter((name) => !name.startsWith('.') && itemIdOf(name) === undefined);
+      return [
+        ...entriesNamed(names, async ({ kind }, name) => bytesOf(join(folder, name), kind)),
+        ...copied.flatMap((name) => copiedEntry(folder, name) ?? []),
+      ];
+    },
+    put: async (item) => {
+      const path = join(folder, itemFile(item));
+      writing(path, () => {
+        mkdirSync(folder, { recursive: true });
+        writeWhole(path, item.bytes);
+      });
+      return path;
+    },
+    close: async () => undefined,
+  };
+}
+
+function bytesOf(path: string, kind: ItemKind): Uint8Array {
+  // Reading a pipe would wait for ever.
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === false)
+    throw new EngineError('BUNDLE_ENTRY', 'it must be a regular file');
+  return readLarge(path, MAX_ITEM_BYTES[kind]).bytes;
+}
+
+/** The entry for a name without a digest. Undefined for other files, such as a README, and for files that have just gone. */
+function copiedEntry(folder: string, name: string): Entry | undefined {
+  const path = join(folder, name);
+  try {
+    if (statSync(path).isDirectory()) {
+      const key = `${name} ${itemOf('change', Buffer.from(folderState(path))).digest}`;
+      return { name, key, kind: 'change', read: async () => changeItem(readChange(path)) };
+    }
+    if (!/\.(?:json|tar\.gz|tgz)$/i.test(name)) return undefined;
+    const kind = /\.json$/i.test(name) ? 'statement' : 'change';
+    return {
+      name,
+      key: `${name} ${fileState(path)}`,
+      kind,
+      read: async () => itemOf(kind, bytesOf(path, kind)),
+    };
+  } catch {
+    return undefined;
+  }
+}
