@@ -45,6 +45,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   refuseFlags(args, Object.keys(PROJECT_FLAGS), 'only a Project is signed when it is published');
   const found = findProject(args.text('project'), reader);
   const targets = targetsOf(target, found);
+  if (targets.every(({ kind }) => kind !== 'registry'))
+    refuseFlags(args, Object.keys(REMOTE_FLAGS), 'no target is oci://…');
   const { item, refusal } = await readPublished(path, {
     found,
     now: io.now(),

@@ -60,10 +60,7 @@ interface Command {
 
 /** Stores an item in each target and prints its address there. A target that fails does not keep the item from the others. */
 export async function putAll(item: Item, targets: readonly Target[], command: Command): Promise<void> {
-  const { args, io } = command;
-  const idle = ['plain-http', 'allow-private', 'token-service'].find((flag) => args.has(flag));
-  if (idle !== undefined && targets.every(({ kind }) => kind !== 'registry'))
-    throw new UsageError(`--${idle} has no effect: no target is oci://…`, 'leave it out');
+  const { io } = command;
   const results = await Promise.allSettled(targets.map((target) => put(item, target, command)));
   for (const result of results) if (result.status === 'fulfilled') io.out(`${oneLine(result.value)}\n`);
   const [first, ...others] = results.filter((result) => result.status === 'rejected');

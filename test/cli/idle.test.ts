@@ -158,6 +158,37 @@ const CASES: readonly (readonly [verb: string, flag: string, argv: readonly stri
         `--${flag} has no effect: the Project declares no environments`,
       ] as const,
   ),
+  ...['key', 'release', 'expires'].map(
+    (flag) =>
+      [
+        'publish',
+        flag,
+        [BUNDLE, `--${flag}`, 'x'],
+        `--${flag} has no effect: only a Project is signed when it is published`,
+      ] as const,
+  ),
+  [
+    'publish',
+    'project',
+    [EMPTY_PROJECT, '--project', 'x'],
+    '--project has no effect: a Project is published',
+  ],
+  ['publish', 'earlier', ['a.json', state, '--earlier'], '--earlier has no effect: this is a statement'],
+  ...['plain-http', 'allow-private', 'token-service'].map(
+    (flag) =>
+      [
+        'publish',
+        flag,
+        [BUNDLE, state, `--${flag}`, ...(flag === 'plain-http' ? [] : ['x'])],
+        `--${flag} has no effect: no target is oci://…`,
+      ] as const,
+  ),
+  [
+    'serve',
+    'project-key',
+    ['--project', EMPTY_PROJECT, '--project-key', 'x'],
+    '--project-key has no effect: the Project is a file',
+  ],
   ['serve', 'cluster', ['--cluster', 'x'], '--cluster needs a Project, and none was found'],
   ['serve', 'publish-every', ['--publish-every', '5'], '--publish-every has no effect: nothing is published'],
   [
