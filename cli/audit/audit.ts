@@ -9,7 +9,7 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { whyOf } from '../../project/cause.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
-import type { Args, Verb } from '../args.ts';
+import { type Args, needing, type Verb } from '../args.ts';
 import { type CheckSettings, judgeFor, titlesOf } from '../check/judge.ts';
 import { record } from '../check/record.ts';
 import { jsonText } from '../escape/json.ts';
@@ -17,6 +17,7 @@ import { oneLine } from '../escape/log.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
 import { FAIL_ON_FLAG, failOnOf } from '../flags/fail_on.ts';
 import { explained, LAYOUT_FLAGS, layoutOf } from '../flags/layout.ts';
+import { POSTGRES_FLAG } from '../flags/ledger.ts';
 import { environmentOf } from '../flags/project.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { hostOf, type Io } from '../io.ts';
@@ -31,6 +32,7 @@ export const audit: Verb = {
     'Lists the kinds that the webhook judges, with your kubeconfig, and changes nothing. Each namespace gets its own Decision.',
     'Objects without a namespace get one too, if the environment is clusterScoped. Waivers and exemptions count as in check.',
     'Approvals do not count, because they cover one set of objects. To audit continuously, use serve --audit-every.',
+    'With --learn it reads the ledger instead of a cluster, and prints a patch that adds deliverers and derived to the Project.',
     'Exit code: 0 everything is allowed; 1 something is denied; 3 there is nothing to judge; 5 the cluster cannot be read.',
   ].join('\n'),
   flags: {
@@ -80,9 +82,18 @@ export const audit: Verb = {
     ...PASSWORD_FLAG,
     state: {
       value: 'DIR',
-      needs: ['record'],
+      needs: ['record', 'learn'],
       help: 'folder of the ledger (default: the ledger of the Project, or .countersign)',
     },
+    learn: {
+      excludes: [
+        ...'namespaces kubeconfig context cluster without all-roles policy format record'.split(' '),
+        ...Object.keys({ ...LAYOUT_FLAGS, ...FAIL_ON_FLAG }),
+      ],
+      help: 'propose deliverers and derived from the admissions in the ledger, as a patch of the Project',
+    },
+    days: { value: 'N', needs: ['learn'], help: 'how many days --learn looks back (default 7)' },
+    ...needing(['learn'], POSTGRES_FLAG),
   },
   run,
 };
@@ -94,6 +105,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       args.positionals.length > 0 ? 'an audit takes no path' : `unknown format ${JSON.stringify(format)}`,
       'countersign audit --env NAME [--format text|json]',
     );
+  if (args.has('learn')) return (await import('./learn/learn.ts')).learn(args, io);
   const installation = findInstallation();
   const reader = openYamlReader(installation.toolchain);
   const found = findProject(args.text('project'), reader);

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sums up the writes of each user: the tools that it delivers with, and the objects that it writes as an operator.
+import { textAt } from '../../../attest/members.ts';
+import { derive, ownersOf, type StoredObjects } from '../../../engine/actor/derive/index.ts';
+import { type Actor, actorOf, deliverersOf, kindName } from '../../../engine/actor/index.ts';
+import { ownerOf } from '../../../engine/cluster/index.ts';
+import { changesOf } from '../../../engine/content/index.ts';
+import type { Tool } from '../../../engine/context/delivery.ts';
+import { type Environment, environmentNamed, type Project } from '../../../engine/context/project.ts';
+import type { SeenWrite } from './writes.ts';
+
+/** How many writes were seen, and where. */
+export interface Count {
+  writes: number;
+  denied: number;
+  readonly environments: Set<string>;
+}
+
+/** The writes of one user to objects of one kind with one kind of owner. */
+export interface KindWrites extends Count {
+  readonly kind: string;
+  readonly owner: string | undefined;
+  /** False for the writes without stored inputs, whose owner and paths are unknown. */
+  readonly hasInputs: boolean;
+  /** The pointers that updates have changed. Undefined once an object was created or deleted. */
+  paths: Set<string> | undefined;
+}
+
+/** A user, or all jobs of one project and environment of GitLab. */
+export interface Sender {
+  readonly actor: Actor;
+  /** The group by which a deliverer names jobs of GitLab, since each job has a user of its own. */
+  readonly group: string | undefined;
+  readonly all: Count;
+  /** Whether any write came from a tool or was approved. */
+  isDelivering: boolean;
+  /** The writes with tools that the Project does not list for this user. */
+  readonly undeclared: Count & { readonly tools: Set<Tool> };
+  /** The writes that would need a record. */
+  readonly kinds: Map<string, KindWrites>;
+}
+
+/** The senders by user name or group. */
+export type Evidence = Map<string, Sender>;
+
+const nothing = (): Count => ({ writes: 0, denied: 0, environments: new Set() });
+
+function count(sum: Count, { environment, delivery }: SeenWrite): void {
+  sum.writes += 1;
+  if (delivery === 'denied') sum.denied += 1;
+  sum.environments.add(environment);
+}
+
+/** Adds one write to the evidence. */
+export async function addWrite(evidence: Evidence, write: SeenWrite, project: Project): Promise<void> {
+  const { request } = write;
+  const environment = environmentNamed(project, write.environment);
+  const sender = senderOf(evidence, actorOf({ user: request.user }, {}));
+  count(sender.all, write);
+  const tool = toolOf(write, sender.actor);
+  if (tool !== undefined || write.delivery === 'approved') sender.isDelivering = true;
+  if (tool !== undefined) {
+    const listed = deliverersOf(request.user, project, environment.name);
+    if (
+      listed.some(
+        ({ tools = [] }) =>
+          tools.includes(tool) || tool === 'kubectl' || (tool === 'helm' && tools.includes('flux')),
+      )
+    )
+      return;
+    sender.undeclared.tools.add(tool);
+    count(sender.undeclared, write);
+  } else if (await needsEntry(write, project, environment)) addKind(sender, write, environment);
+}
+
+function senderOf(evidence: Evidence, actor: Actor): Sender {
+  const group = actor.type === 'ci_job' ? groupOfJob(actor) : undefined;
+  const key = group ?? actor.id;
+  const sender = evidence.get(key) ?? {
+    actor,
+    group,
+    all: nothing(),
+    isDelivering: false,
+    undeclared: { ...nothing(), tools: new Set() },
+    kinds: new Map(),
+  };
+  evidence.set(key, sender);
+  return sender;
+}
+
+function groupOfJob({ gitlab: { projectId, environmentSlug } = {} }: Actor): string {
+  if (projectId === undefined) return 'gitlab:ci_job';
+  return environmentSlug === undefined
+    ? `gitlab:project:${projectId}`
+    : `gitlab:project_env:${projectId}:${environmentSlug}`;
+}
+
+const MANAGERS: ReadonlyMap<string, Tool> = new Map([
+  ['kustomize-controller', 'flux'],
+  ['helm-controller', 'flux'],
+  ['argocd-controller', 'argo-cd'],
+  ['helm', 'helm'],
+]);
+
+/** Flux's helm-controller makes a HelmChart from each HelmRelease. Nobody approves that object. */
+export const HELM_CHART = 'source.toolkit.fluxcd.io/HelmChart';
+
+/** The tool that sent a write. Labels do not count, because operators also update the objects that tools have labelled. */
+function toolOf({ request, fieldManager = '' }: SeenWrite, actor: Actor): Tool | undefined {
+  if (
+    kindName(request.group, request.kind) === HELM_CHART &&
+    actor.serviceAccount?.name === 'helm-controller'
+  )
+    return undefined;
+  const isRelease = textAt((request.object ?? request.old)?.value, 'type') === 'helm.sh/release.v1';
+  const named = MANAGERS.get(fieldManager) ?? (fieldManager.startsWith('kubectl') ? 'kubectl' : undefined);
+  return actor.tool ?? named ?? (isRelease ? 'helm' : undefined);
+}
+
+/** No cluster is asked here, so an entry of `derived` counts as fitting if the object names such an owner. */
+const UNCHECKED: StoredObjects = {
+  watched: () => [],
+  read: async () => ({ cause: '', remedy: '', isForbidden: true }),
+};
+
+/** Whether a write would be denied without a new entry. */
+async function needsEntry(
+  { request, delivery, hasInputs }: SeenWrite,
+  project: Project,
+  environment: Environment,
+): Promise<boolean> {
+  const { subResource, operation, kind, group, user } = request;
+  if (delivery === 'passed' || delivery === 'approved') return false;
+  if (subResource !== undefined && operation !== 'UPDATE') return false;
+  if (operation === 'DELETE' && kind === 'Pod' && ownerOf(request.old?.value) !== undefined) return false;
+  if (!hasInputs)
+    return !project.derived?.some(
+      (one) => one.user === user.username && one.kinds.includes(kindName(group, kind)),
+    );
+  const derivation = await derive(request, { project, environment }, UNCHECKED);
+  return derivation?.findings[0]?.result !== 'skip';
+}
+
+function addKind({ kinds }: Sender, write: SeenWrite, { mutations }: Environment): void {
+  const { request, hasInputs } = write;
+  const kind = kindName(request.group, request.kind);
+  const { old, object } = request;
+  const changed =
+    old &&
+    object &&
+    changesOf(old, object, mutations === undefined ? [] : [mutations]).map(({ path }) => path);
+  // Stored inputs have no values of Secrets, so a new value of the same length is invisible.
+  if (kind === 'Secret') changed?.push('/data');
+  if (changed?.length === 0) return;
+  const owners = ownersOf((old ?? object)?.value);
+  const owner = (owners.find(({ uid }) => uid === ownerOf((old ?? object)?.value)?.uid) ?? owners[0])?.type;
+  const key = `${kind} ${owner} ${hasInputs}`;
+  const sum = kinds.get(key) ?? { ...nothing(), kind, owner, hasInputs, paths: new Set() };
+  kinds.set(key, sum);
+  count(sum, write);
+  if (changed === undefined) sum.paths = undefined;
+  else for (const path of changed) sum.paths?.add(path.replace(/\/[0-9]+(?=\/|$)/g, '/*'));
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// `countersign audit --learn`: proposes `deliverers` and `derived` from the ledger, as a patch of the Project.
+import { basename } from 'node:path';
+import { openReader } from '../../../attest/index.ts';
+import { isProtected } from '../../../engine/context/delivery.ts';
+import { environmentNamed, type Project, readProject } from '../../../engine/context/project.ts';
+import { EngineError } from '../../../engine/index.ts';
+import { openYamlReader, type YamlReader } from '../../../engine/toolchain/yaml.ts';
+import { readSource } from '../../../project/files/read.ts';
+import { findInstallation } from '../../../project/installation.ts';
+import { type LedgerPlace, openRows } from '../../../project/ledger/place.ts';
+import { findProject, PROJECT_FILE } from '../../../project/project.ts';
+import type { Args } from '../../args.ts';
+import { patchOf } from '../../check/fix/patch.ts';
+import { oneLine } from '../../escape/log.ts';
+import { type ExitCode, UsageError } from '../../exit.ts';
+import type { Io } from '../../io.ts';
+import { ledgerPlace } from '../../ledger/place.ts';
+import { withSearch } from '../../ledger/reading.ts';
+import { patchOfParts } from '../../output/diff.ts';
+import { numberOf } from '../../records/query.ts';
+import { inputsOf } from '../../report/rules.ts';
+import { withEntries } from './edit.ts';
+import { addWrite, type Evidence } from './evidence.ts';
+import { type Proposal, proposalOf } from './propose.ts';
+import { readWrites, type Selection } from './writes.ts';
+
+const DAYS = { usual: 7, most: 366 } as const;
+const DAY_MS = 86_400_000;
+
+export async function learn(args: Args, io: Io): Promise<ExitCode> {
+  const days = numberOf(args, 'days', DAYS.most) ?? DAYS.usual;
+  const reader = openYamlReader(findInstallation().toolchain);
+  const found = findProject(args.text('project'), reader);
+  if (found === undefined || found.project.environments.length === 0)
+    throw new UsageError(
+      '--learn needs a Project with environments',
+      'run it in the folder of countersign.yaml, or pass --project FILE',
+    );
+  const { project } = found;
+  const name = args.text('env');
+  const chosen = name === undefined ? project.environments : [environmentNamed(project, name)];
+  const selection = {
+    from: new Date(io.now().getTime() - days * DAY_MS),
+    environments: chosen.map((one) => one.name),
+  };
+  const { evidence, admissions } = await evidenceIn(ledgerPlace(args, found), selection, project, io);
+  const period = days === 1 ? 'the last day' : `the last ${days} days`;
+  if (admissions === 0)
+    throw new EngineError(
+      'INPUT_EMPTY',
+      `the ledger has no admissions of ${name === undefined ? "the Project's environments" : JSON.stringify(name)} in ${period}`,
+      {
+        hint: "pass the server's ledger with --state DIR or --ledger URL, or look further back with --days N",
+      },
+    );
+  const proposal = proposalOf(evidence, project);
+  const note = (text: string): void => io.err(`note: ${oneLine(text)}\n`);
+  for (const text of proposal.notes) note(text);
+  for (const one of chosen.filter((environment) => !isProtected(environment)))
+    note(
+      `environment ${JSON.stringify(one.name)} sends no deletes, scales or custom kinds to the webhook: to learn these too, set require: [policy, record] and enforceRecord: warn`,
+    );
+  const entries = proposal.deliverers.length + proposal.derived.length;
+  if (entries > 0) io.out(patchFor(args.text('project') ?? PROJECT_FILE, proposal, reader, note));
+  const read = `read ${admissions} ${admissions === 1 ? 'admission' : 'admissions'} of ${period}`;
+  io.err(
+    entries === 0
+      ? `${read}: nothing to propose\n`
+      : `${read}: review the ${entries === 1 ? 'entry' : `${entries} entries`}, then use git apply\n`,
+  );
+  return 0;
+}
+
+async function evidenceIn(
+  place: LedgerPlace,
+  selection: Omit<Selection, 'inputs'>,
+  project: Project,
+  io: Io,
+): Promise<{ readonly evidence: Evidence; readonly admissions: number }> {
+  const { state } = place;
+  const evidence: Evidence = new Map();
+  const rows = await openRows(place);
+  let inputs: Selection['inputs'];
+  try {
+    inputs = inputsOf(state);
+    const admissions = await withSearch({ reader: await openReader(rows), state, io }, (search) =>
+      readWrites(search, { ...selection, inputs }, (write) => addWrite(evidence, write, project)),
+    );
+    return { evidence, admissions };
+  } finally {
+    inputs?.close();
+    await rows.close();
+  }
+}
+
+/** The new text is read as a Project first, so that a printed patch never breaks it. @throws {UsageError | EngineError} */
+function patchFor(
+  file: string,
+  { deliverers, derived }: Proposal,
+  reader: YamlReader,
+  note: (text: string) => void,
+): string {
+  const before = Buffer.from(readSource(file).bytes).toString();
+  const half = withEntries(before, 'deliverers', deliverers);
+  const after = half && withEntries(half, 'derived', derived);
+  if (after === undefined)
+    throw new UsageError(
+      `${JSON.stringify(file)} cannot be extended`,
+      'write deliverers and derived as plain lists without aliases, in UTF-8',
+    );
+  readProject({ name: `${file} with the proposed entries`, bytes: Buffer.from(after) }, reader);
+  const patch = patchOf(file, [{ before, after }]);
+  if (patch !== undefined) return patch;
+  note(`apply the patch in the folder of ${JSON.stringify(file)}`);
+  return patchOfParts([`a/${basename(file)}`, `b/${basename(file)}`], [{ before, after }]);
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the writes of a period from the records of admissions and their stored inputs.
+import type { KeptInputs, Search } from '../../../attest/index.ts';
+import { textAt } from '../../../attest/members.ts';
+import { parseJson } from '../../../attest/parse.ts';
+import { type AdmittedObject, userInfoOf, type WriteRequest } from '../../../engine/actor/index.ts';
+import { componentOf, OWNER_KINDS } from '../../../engine/cluster/index.ts';
+import { denies } from '../../../engine/decide/finding.ts';
+import { isObject, type JsonValue } from '../../../engine/manifest/index.ts';
+import { DECISION_TYPES, type DecisionPredicate, readDecision } from '../../../engine/record/predicate.ts';
+import { readKept } from '../../../engine/replay/kept.ts';
+import { groupOf } from '../../../engine/schema/table.ts';
+
+/** One write that the webhook has seen. */
+export interface SeenWrite {
+  readonly environment: string;
+  /** Without stored inputs, it has no objects, and its user has no groups. */
+  readonly request: WriteRequest;
+  readonly hasInputs: boolean;
+  /** The name that the client gave itself, such as `helm`. */
+  readonly fieldManager: string | undefined;
+  /** How the check for a record ended. Undefined if the environment required none. */
+  readonly delivery: 'approved' | 'passed' | 'warned' | 'denied' | undefined;
+}
+
+/** The admissions to read. */
+export interface Selection {
+  readonly from: Date;
+  readonly environments: readonly string[];
+  readonly inputs: KeptInputs | undefined;
+}
+
+/**
+ * Calls `see` for each write that is not by Kubernetes itself and that no rule denied. Resolves with the number of all admissions.
+ * Rejects with {AttestError} LEDGER_* | INPUTS_CORRUPT, or {EngineError} RECORD_SHAPE
+ */
+export async function readWrites(
+  search: Search,
+  { from, environments, inputs }: Selection,
+  see: (write: SeenWrite) => Promise<void>,
+): Promise<number> {
+  const anyOf = (name: string, values: readonly string[]) => values.map((value) => ({ name, value }));
+  const terms = [
+    anyOf('type', DECISION_TYPES),
+    anyOf('phase', ['admission']),
+    anyOf('environment', environments),
+  ];
+  let count = 0;
+  for await (const rows of search.candidates({ terms, from: from.getTime() }))
+    for (const { payload } of rows) {
+      const decision = readDecision(payload);
+      const { phase, time, scope } = decision;
+      // The index only suggests records.
+      const environment = environments.find((name) => name === scope.environment);
+      if (phase !== 'admission' || Date.parse(time) < from.getTime() || environment === undefined) continue;
+      count += 1;
+      const write = isEvidence(decision) ? writeOf(decision, environment, inputs) : undefined;
+      if (write !== undefined) await see(write);
+    }
+  return count;
+}
+
+const isAboutDelivery = ({ rule }: { readonly rule: string }): boolean => rule.startsWith('delivery.');
+
+function isEvidence({ requester, findings, scope }: DecisionPredicate): boolean {
+  const user = requester?.id;
+  if (user === undefined || componentOf(user) !== undefined || user.startsWith('system:node:')) return false;
+  const isRefused = findings.some(
+    (one) => !isAboutDelivery(one) && (one.result === 'fail' || one.result === 'error'),
+  );
+  return !isRefused && !scope.operations.includes('CONNECT');
+}
+
+function deliveryOf({ findings, approval, verdict }: DecisionPredicate): SeenWrite['delivery'] {
+  const own = findings.filter(isAboutDelivery);
+  if (own.length === 0) return undefined;
+  if (verdict !== 'allow') return 'denied';
+  if (own.some((one) => denies(one) || one.waiver !== undefined)) return 'warned';
+  return approval === undefined ? 'passed' : 'approved';
+}
+
+function writeOf(
+  decision: DecisionPredicate,
+  environment: string,
+  inputs: KeptInputs | undefined,
+): SeenWrite | undefined {
+  const { set, scope, requester } = decision;
+  const id = 'objects' in set ? (set.objects[0]?.id ?? set.deletes?.[0]) : undefined;
+  const [operation] = scope.operations;
+  if (id === undefined || operation === undefined) return undefined;
+  const [group = '', kind = '', namespace, ...name] = id.split('/');
+  const bytes = decision.inputs && inputs?.get('input', decision.inputs.digest.sha256);
+  const change = bytes && readKept(bytes).change;
+  const asked: unknown = change?.request && parseJson(Buffer.from(change.request()).toString());
+  const judged = admitted(change?.documents[0]?.json);
+  const [object, old] = operation === 'DELETE' ? [undefined, judged] : [judged, admitted(change?.oldObject)];
+  const subResource = decision.request?.subResource;
+  const request: WriteRequest = {
+    operation,
+    id,
+    ...((subResource === 'scale' ? scaledKindOf(asked) : undefined) ?? { group, kind }),
+    name: name.join('/'),
+    user: asked === undefined ? { username: requester?.id ?? '', groups: [], extra: {} } : userInfoOf(asked),
+    dryRun: false,
+    ...(namespace && { namespace }),
+    ...(subResource && { subResource }),
+    ...(object && { object }),
+    ...(old && { old }),
+  };
+  const fieldManager = textAt(asked, 'options', 'fieldManager');
+  return {
+    environment,
+    request,
+    hasInputs: judged !== undefined,
+    fieldManager,
+    delivery: deliveryOf(decision),
+  };
+}
+
+function admitted(json: Uint8Array | undefined): AdmittedObject | undefined {
+  const value: JsonValue | undefined = json && parseJson(Buffer.from(json).toString());
+  return json && isObject(value) ? { json, value } : undefined;
+}
+
+const SCALED = [
+  ...OWNER_KINDS,
+  { apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', resource: 'rollouts' },
+];
+
+/** The request of a Scale names only the resource of its object. The kind of other custom resources is unknown here. */
+function scaledKindOf(request: unknown): Pick<WriteRequest, 'group' | 'kind'> | undefined {
+  const [group = '', resource] = ['group', 'resource'].map((key) => textAt(request, 'resource', key));
+  const found = SCALED.find((one) => groupOf(one.apiVersion) === group && one.resource === resource);
+  return found && { group, kind: found.kind };
+}
