@@ -127,7 +127,7 @@ const GROUPS: readonly Group[] = [
     title: 'Requests without a decision',
     about: `The server accepted the request, but could not decide. An admission is then denied with \`status.code\` 500. The HTTP status of a check by the server is ${statusFor('DEADLINE')}, ${statusFor('NOT_READY')}, and 500 for the others.`,
     table: errorsLike(
-      /^(?:DEADLINE|OVERLOADED|NOT_READY|CLAIMS_PENDING|CLAIMS_UNAVAILABLE|NAMESPACE_UNKNOWN|INTERNAL)$/,
+      /^(?:DEADLINE|OVERLOADED|NOT_READY|CLAIMS_PENDING|CLAIMS_UNAVAILABLE|NAMESPACE_UNKNOWN|SET_OVERTAKEN|INTERNAL)$/,
     ),
   },
   {

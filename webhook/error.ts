@@ -37,6 +37,7 @@ export type ServerErrorCode =
   | 'CLAIMS_PENDING'
   | 'CLAIMS_UNAVAILABLE'
   | 'NAMESPACE_UNKNOWN'
+  | 'SET_OVERTAKEN'
   | 'INTERNAL';
 
 /** Errors that prevent the server from starting or from being registered. */

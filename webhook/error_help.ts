@@ -126,6 +126,10 @@ export const WEBHOOK_HELP = {
       'The environment of a namespace cannot be found: the ConfigMap of `namespacesFrom` is missing, or several environments select the namespace.',
     cure: 'Create the ConfigMap, or change the labels of the namespace so that one environment selects it.',
   },
+  SET_OVERTAKEN: {
+    cause: 'Two approved sets were applied at the same moment, and the other one came into force first.',
+    cure: 'Apply the object again. The answer then says whether its set still counts.',
+  },
   CLUSTER_CONFIG: {
     cause: 'The kubeconfig or its credential plugin cannot be used.',
     cure: 'Run `kubectl get namespaces` to test the access. Choose another file or context with `--kubeconfig FILE` and `--context NAME`.',

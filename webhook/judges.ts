@@ -12,6 +12,7 @@ import { openClaims } from './claims/claims.ts';
 import { openPrepared } from './claims/prepared.ts';
 import { openProving } from './claims/proving.ts';
 import { openReaders } from './connections/readers.ts';
+import { type DeliveriesFrame, openDeliveries } from './delivery/index.ts';
 import type { Gauges } from './gauges.ts';
 import { openServingInventory } from './inventory/index.ts';
 import { openLineages } from './lineage/index.ts';
@@ -24,12 +25,13 @@ import type { WebhookSettings } from './settings.ts';
 export interface JudgesFrame {
   readonly keeper: Keeper;
   readonly gauges: Gauges;
+  readonly registration: DeliveriesFrame['registration'];
   /** Called when new policies are in use everywhere. */
   readonly onUse: (parts: JudgeParts) => void;
 }
 
 /** Opens the threads and watches that judging needs. They have no policies until `use` is called. */
-export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }: JudgesFrame) {
+export function openJudges(settings: WebhookSettings, { keeper, gauges, registration, onUse }: JudgesFrame) {
   const { connection } = settings;
   const { toolchain, version, opa } = settings.judge.installation;
   const [{ log }, { now }, engine] = [settings.reports, settings.system, { version, opa }];
@@ -42,6 +44,7 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }:
   const claims = openClaims(prepared, now);
   const placing = openPlacing(connection, log);
   const lineages = connection && openLineages(connection.api, log);
+  const deliveries = openDeliveries(settings, { gauges, registration, place: placing.place });
   const inventory = openServingInventory({ api: connection?.api, gauges, log, now });
   const audit =
     settings.audit &&
@@ -60,7 +63,7 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }:
     [...placing.ages(), ...(lineages?.ages() ?? [])].map(([name, ms]) => [name, ms / 1000]),
   );
 
-  const useWhole: Loading['use'] = async (parts, asked, sets) => {
+  const useWhole: Loading['use'] = async (parts, asked, sets, protection) => {
     const mapped = 'project' in parts ? parts.project : undefined;
     placing.refuseUnreachable(mapped);
     await keepPolicies(parts, { keeper, time: now().toISOString() });
@@ -73,15 +76,17 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }:
     // If this fails, the threads judge everything, with the trust settings that belong to their policies.
     direct.use(parts);
     onUse(parts);
+    await deliveries.use(protection);
   };
-  const use: Loading['use'] = (parts, asked, sets) =>
-    inventory.use(parts, (whole) => useWhole(whole, asked, sets));
+  const use: Loading['use'] = (parts, asked, sets, protection) =>
+    inventory.use(parts, (whole) => useWhole(whole, asked, sets, protection));
 
-  const admission: Pick<Admission, 'judge' | 'claims' | 'place' | 'lineage'> = {
+  const admission: Pick<Admission, 'judge' | 'claims' | 'place' | 'lineage' | 'deliver'> = {
     judge: async (body, facts, isWanted) =>
       (await direct.judge(body, facts)) ?? threads.judge(body, facts, isWanted),
     claims: claims.about,
     place: placing.placeBody,
+    deliver: deliveries.deliver,
     ...(lineages === undefined ? {} : { lineage: lineages.of }),
   };
   /** Judges a body in this thread and in a judging thread, so that both become fast. */
@@ -92,7 +97,17 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, onUse }:
   const close = (): Promise<unknown> =>
     Promise.all([
       inventory.stop(),
-      ...[threads, proving, checks, placing, lineages].map((part) => part?.close()),
+      ...[threads, proving, checks, placing, lineages, deliveries].map((part) => part?.close()),
     ]);
-  return { use, admission, warm, checks, readers, audit, close, notReady: () => threads.notReady() };
+  return {
+    use,
+    admission,
+    warm,
+    checks,
+    readers,
+    audit,
+    deliveries,
+    close,
+    notReady: () => threads.notReady(),
+  };
 }

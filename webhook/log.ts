@@ -25,6 +25,7 @@ export interface LogEvent {
     | 'registration'
     | 'coverage'
     | 'audit'
+    | 'delivery'
     | 'readiness'
     | 'events'
     | 'traces'

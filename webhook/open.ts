@@ -7,6 +7,7 @@ import { uuidv7 } from '../project/uuid.ts';
 import { openCoverage } from './coverage/index.ts';
 import { openGauges } from './gauges.ts';
 import { openJudges } from './judges.ts';
+import { failureEvent } from './log.ts';
 import { publishLags } from './monitoring/lags.ts';
 import { followPolicies } from './monitoring/policies.ts';
 import { judgeLoader } from './policies/judge.ts';
@@ -62,14 +63,34 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     inUse.use(parts);
     registration.use(parts);
   };
-  const { use, checks, readers, audit, ...judges } = openJudges(settings, { keeper, gauges, onUse });
+  const { use, checks, readers, audit, deliveries, ...judges } = openJudges(settings, {
+    keeper,
+    gauges,
+    registration,
+    onUse,
+  });
   closing.push(judges.close, () => keeper.close());
-  const loading = { load: judgeLoader(settings.judge, system), use, useChecks: checks.use };
+  const loading = {
+    load: judgeLoader(settings.judge, system, deliveries.published),
+    use,
+    useChecks: checks.use,
+  };
   const load = (): Promise<ServingPolicies> => openPolicies(settings.refreshMs, state, loading, reports);
   const policies = await (settings.loading ?? ((work) => work()))(load);
-  const recording = await registration.withKeys((key) => openRecording(ledger, { ...key, now, log }));
+  const { recording, publicKey } = await registration.withKeys(async (key) => ({
+    recording: await openRecording(ledger, { ...key, now, log }),
+    publicKey: key.signer.publicKeyDer,
+  }));
   const coverage = openCoverage({ state, recording, keeper, scope: registration.scope, gauges, log, now });
   closing.splice(1, 0, coverage.close, () => recording.close());
+  const reread = (): Promise<void> =>
+    policies.reread().catch((error: unknown) => log(failureEvent(error, { about: 'statements' })));
+  await deliveries.start(
+    { record: recording.record, settle: recording.settle, publicKey },
+    () => void reread(),
+  );
+  // The record sources were first read after the policies had been loaded.
+  if (deliveries.published().length > 0) await policies.reread();
   const certificate = await registration.certify();
   if (certificate.caReplaced) system.note('the CA is new: apply serve --print-manifest again');
   if (certificate.clockBehind) system.note('the certificate is not valid yet: check the clock');
@@ -98,6 +119,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     ],
     ...(policies.refresh === undefined ? {} : { refresh: policies.refresh }),
     record: (statement, kept) => recordKept(statement, kept, { recording, keeper }),
+    recordLater: (statement, kept) => void coverage.recordLater(statement, kept),
     checks: checks.service({ place: ledger, recording, keeper }),
     readers,
     isWarm: warming.isWarm,

@@ -3,6 +3,7 @@
 // environment.
 import { environmentNamed, environmentOfNamespace, type Project } from '../../engine/context/project.ts';
 import { trustDigest } from '../../engine/context/trust.ts';
+import type { StatementFile } from '../../engine/people/index.ts';
 import type { LockFile } from '../../engine/policy/release/index.ts';
 import type { BuiltinServer } from '../../engine/rego/index.ts';
 import { partsOf } from '../../engine/review/packed.ts';
@@ -47,6 +48,7 @@ export interface JudgeSettings {
 export function judgeLoader(
   settings: JudgeSettings,
   { now, note, warn }: Pick<Host, 'now'> & Teller,
+  published: Load['published'] = () => [],
 ): (memory: LockFile) => Promise<LoadedJudge> {
   const reader = openYamlReader(settings.installation.toolchain);
   let isKnown = settings.hasProject;
@@ -65,6 +67,7 @@ export function judgeLoader(
       found,
       bundles,
       now,
+      published,
       compiling: new Map(),
     });
     for (const warning of warnings) warn(warning);
@@ -85,17 +88,19 @@ interface Load {
   readonly compiling: NonNullable<PolicyRequest['compiling']>;
   readonly found: Found | undefined;
   readonly now: () => Date;
+  /** Gives the signed statements of the record sources. */
+  readonly published: () => readonly StatementFile[];
 }
 
 async function loadJudge(load: Load): Promise<LoadedJudge> {
-  const { found, now, settings } = load;
+  const { found, now, settings, published } = load;
   const { environment: name } = settings;
   const project = found?.project;
   const readings: Readings = new Map();
   const signed: Pick<LoadedJudge, 'reread'> =
-    found?.project.statements === undefined
+    found === undefined || !hasStatements(found.project)
       ? {}
-      : { reread: (before) => reread(before, { found, now, readings }) };
+      : { reread: (before) => reread(before, { found, now, readings, published }) };
   if (project === undefined && name !== undefined)
     throw new UsageError('--env requires a Project, but there is none', 'name one with --project FILE');
   if (project !== undefined && settings.onlyWarns === true)
@@ -118,6 +123,7 @@ async function loadJudge(load: Load): Promise<LoadedJudge> {
       releases,
       asked: only === undefined ? undefined : () => asked.get(only),
       ...signed,
+      ...protectionOf(load, new Map(name === undefined ? [] : [[name, rules]])),
       ...(found === undefined ? {} : checking(() => checksOf(found, ruleSets, asked), roots)),
     };
   }
@@ -141,8 +147,24 @@ async function loadJudge(load: Load): Promise<LoadedJudge> {
               (placement ? placement.environment : environmentOfNamespace(project, namespace)?.name) ?? '',
             ),
     ...signed,
+    ...protectionOf(load, new Map(loaded.map(({ environment, rules }) => [environment, rules]))),
     ...(found === undefined ? {} : checking(() => checksOf(found, ruleSets, asked), roots)),
   };
+}
+
+/** Whether signed statements can reach the server, in a folder or through a record source. */
+const hasStatements = ({ statements, recordSources }: Project): boolean =>
+  statements !== undefined || recordSources !== undefined;
+
+function protectionOf(
+  { found, settings }: Load,
+  rules: ReadonlyMap<string, Prepared['rules']>,
+): Pick<LoadedJudge, 'protection'> {
+  if (found === undefined) return {};
+  const policies = new Map(
+    [...rules].map(([name, one]) => [name, one.policies.map(({ reference }) => reference)]),
+  );
+  return { protection: { found, only: settings.environment, policies } };
 }
 
 /** The settings for checking sets. They contain copies of the trusted roots, so each refresh rebuilds them, even if it partly fails. */
@@ -232,11 +254,12 @@ async function rulesFor(load: Load, of: { project?: Project; environment?: strin
   for (const warning of prepared.warnings) load.warnings.add(warning);
   if (load.found === undefined || environment === undefined) return prepared;
   // If approvals are required, continue even without statements, so that the approvals count as missing.
-  if (load.found.project.statements === undefined && environment.approvals === undefined) return prepared;
+  if (!hasStatements(load.found.project) && environment.approvals === undefined) return prepared;
   const { standing, notes } = await gatherFor({
     found: load.found,
     environment,
     folders: [],
+    published: load.published(),
     now: load.now(),
   });
   load.notes.push(...notes);

@@ -5,6 +5,7 @@ import type { JudgeParts } from '../../engine/review/packed.ts';
 import type { ReleasedBundle } from '../../project/bundles/policies.ts';
 import type { Checks } from '../checking/environments.ts';
 import type { AskedOf } from '../claims/scope.ts';
+import type { Protection } from '../delivery/protection.ts';
 
 /** The valid signed statements, by environment. */
 export type Standings = ReadonlyMap<string, Standing>;
@@ -14,6 +15,8 @@ export interface LoadedJudge {
   readonly parts: JudgeParts;
   readonly releases: readonly ReleasedBundle[];
   readonly asked?: AskedOf | undefined;
+  /** The settings for the delivery check. Absent without a Project. */
+  readonly protection?: Protection;
   /** The settings for checking whole sets. Absent if there are no environments. */
   readonly checks?: Checks;
   /** Fetches the trusted roots again and passes the new settings for sets to `useChecks`. Absent if no roots are fetched. */

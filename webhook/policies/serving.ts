@@ -14,7 +14,12 @@ import { announce, isSame, standingsOf, withStandings } from './signed.ts';
 /** Functions that load policies and put them into use. If `use` fails, the previous policies must remain in use. */
 export interface Loading {
   readonly load: (memory: LockFile) => Promise<LoadedJudge>;
-  readonly use: (parts: JudgeParts, asked: AskedOf | undefined, checks: Checks | undefined) => Promise<void>;
+  readonly use: (
+    parts: JudgeParts,
+    asked: AskedOf | undefined,
+    checks: Checks | undefined,
+    protection?: LoadedJudge['protection'],
+  ) => Promise<void>;
   readonly useChecks: (checks: Checks) => void;
 }
 
@@ -64,7 +69,7 @@ export async function openPolicies(
     // Loading may have taken long. Statements that were signed meanwhile are already in use and must stay in use.
     await inTurn(async () => {
       const latest = current === undefined ? loaded : await resigned(loaded);
-      await use(latest.parts, latest.asked, latest.checks);
+      await use(latest.parts, latest.asked, latest.checks, latest.protection);
       current = latest;
     });
   };
@@ -73,7 +78,7 @@ export async function openPolicies(
     const [before, next] = [standingsOf(current), await resigned(current)];
     const standings = standingsOf(next);
     if (isSame(before, standings)) return;
-    await use(next.parts, next.asked, next.checks);
+    await use(next.parts, next.asked, next.checks, next.protection);
     current = next;
     announce(before, standings, log);
   };

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ApprovedSet } from '../../engine/approved/set.ts';
+import type { Log } from '../log.ts';
+
+/** A server that starts knows all sets at once, and logs only the newest. */
+const MOST_LINES = 20;
+
+/** Returns a function that logs each record when admissions begin to use it, and again when its result changes. */
+export function logArrivals(log: Log): (sets: readonly ApprovedSet[]) => void {
+  let known: ReadonlySet<string> = new Set();
+  return (sets) => {
+    const lines = sets.map(({ environment, digest, record, time, refusal, revoked, startRefusal }) => {
+      const message = (refusal ?? revoked ?? startRefusal)?.message;
+      return {
+        key: `${record} ${message}`,
+        time,
+        about: { environment, set: digest, record },
+        refusal,
+        message,
+      };
+    });
+    const fresh = lines.filter(({ key }) => !known.has(key)).sort((a, b) => (a.time < b.time ? -1 : 1));
+    known = new Set(lines.map(({ key }) => key));
+    for (const { about, refusal, message } of fresh.slice(-MOST_LINES))
+      log({
+        level: refusal === undefined ? 'info' : 'warn',
+        event: 'delivery',
+        ...about,
+        ...(message === undefined ? { status: 'approved' } : { status: 'cannot start', message }),
+      });
+  };
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+import { textAt } from '../../attest/members.ts';
+import type { ClusterApi } from '../cluster/index.ts';
+import { failureOf } from '../log.ts';
+
+/** The cluster of a server: its uid, why that is not known yet, or nothing if the server has no connection. */
+export interface ClusterIdentity {
+  readonly uid?: string;
+  readonly trouble?: string;
+}
+
+/** Reads the uid of the namespace kube-system, which a rebuilt cluster does not keep. Never rejects. */
+export async function identityOf(api: ClusterApi | undefined): Promise<ClusterIdentity> {
+  if (api === undefined) return {};
+  const failed = (why: string): ClusterIdentity => ({
+    trouble: `the namespace kube-system cannot be read: ${why}`,
+  });
+  try {
+    const uid = textAt((await api.ask({ path: '/api/v1/namespaces/kube-system' })).value, 'metadata', 'uid');
+    return uid === undefined ? failed('it is missing') : { uid };
+  } catch (error) {
+    return failed(failureOf(error).message);
+  }
+}

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the timelines of a server in memory and in its ledger. Replicas learn each other's events by reading the same ledger.
+import { isDeepStrictEqual } from 'node:util';
+import type { DeliveryEvent } from '../../engine/delivery/events.ts';
+import { eventStatements, type Place } from '../../engine/delivery/statements.ts';
+import { applyEvent, emptyTimeline, eventsOf, type Timeline } from '../../engine/delivery/timeline.ts';
+import { type EventsRead, keyOfPlace } from '../../project/ledger/timeline.ts';
+import { uuidv7 } from '../../project/uuid.ts';
+import { failureOf, type Log } from '../log.ts';
+import type { EventReader } from './following.ts';
+
+/** The timelines of one server. */
+export interface Journal {
+  /** Names the timelines to keep, and the keys whose events count. The next `catchUp` reads those that are new. */
+  follow(places: readonly Place[], keys: readonly Uint8Array[]): void;
+  /** Undefined until the timeline has been read. */
+  timelineOf(place: Place): Timeline | undefined;
+  /** Reads the new entries of the ledger. Never rejects: `trouble` says why it failed. */
+  catchUp(): Promise<void>;
+  trouble(): string | undefined;
+  /** Records events, and applies them once they are durable. Rejects as `record` does */
+  commit(place: Place, events: readonly DeliveryEvent[]): Promise<void>;
+  /** Applies an event now. The next `flush` records it. */
+  note(place: Place, event: DeliveryEvent): void;
+  /**
+   * Records the noted events, and a snapshot if one is due. Rejects as `record` does
+   * @param since a snapshot leaves out what ended before this time
+   */
+  flush(place: Place, since: string): Promise<void>;
+}
+
+/** The parts of the server that a journal uses. */
+export interface JournalFrame {
+  readonly reader: Pick<EventReader, 'read'>;
+  /** Signs a statement and resolves when it is durable. */
+  readonly record: (statement: string) => Promise<unknown>;
+  readonly log: Log;
+  readonly now: () => Date;
+}
+
+/** A timeline, its events that are not recorded yet, and its latest snapshot. */
+interface Kept {
+  readonly timeline: Timeline;
+  noted: DeliveryEvent[];
+  snapshot: { readonly entry: number; readonly timeMs: number };
+}
+
+// A snapshot limits what a starting replica reads. It also keeps the timeline among the recent entries, which are never archived or removed.
+const SNAPSHOT_ENTRIES = 20_000;
+const SNAPSHOT_MS = 6 * 3_600_000;
+
+export function openJournal({ reader, record, log, now }: JournalFrame): Journal {
+  const kept = new Map<string, Kept>();
+  let followed: { readonly places: readonly Place[]; readonly keys: readonly Uint8Array[] } = {
+    places: [],
+    keys: [],
+  };
+  /** The next entry to read. Undefined: the timelines must be read from their snapshots. */
+  let next: number | undefined;
+  let trouble: string | undefined;
+
+  function take({ statements, size, ignored }: EventsRead, places: readonly Place[]): void {
+    for (const key of places.map(keyOfPlace))
+      if (!kept.has(key))
+        kept.set(key, { timeline: emptyTimeline(), noted: [], snapshot: { entry: 0, timeMs: 0 } });
+    for (const statement of statements) {
+      const one = kept.get(keyOfPlace(statement));
+      if (one === undefined) continue;
+      for (const event of statement.events) applyEvent(one.timeline, event);
+      if (statement.snapshot !== undefined && statement.entry >= one.snapshot.entry)
+        one.snapshot = { entry: statement.entry, timeMs: Date.parse(statement.time) };
+    }
+    if (next === undefined && ignored > 0)
+      log({ level: 'warn', event: 'delivery', message: foreignKeys(ignored) });
+    next = size;
+  }
+
+  async function read(): Promise<void> {
+    const asked = followed;
+    if (asked.places.length === 0) return;
+    try {
+      const found = await reader.read({ ...asked, ...(next === undefined ? {} : { from: next }) });
+      if (asked === followed) take(found, asked.places);
+      if (trouble !== undefined)
+        log({ level: 'info', event: 'delivery', message: 'the ledger can be read again' });
+      trouble = undefined;
+    } catch (error) {
+      const { message } = failureOf(error);
+      if (trouble === undefined)
+        log({
+          level: 'warn',
+          event: 'delivery',
+          message: `the sets in force cannot be read from the ledger: ${message}`,
+        });
+      trouble = message;
+    }
+  }
+
+  const write = async (statements: readonly string[]): Promise<void> => {
+    for (const statement of statements) await record(statement);
+  };
+  const about = (place: Place) => ({ ...place, time: now().toISOString() });
+
+  return {
+    follow(places, keys) {
+      if (isDeepStrictEqual({ places, keys }, followed)) return;
+      followed = { places, keys };
+      next = undefined;
+    },
+    timelineOf: (place) => kept.get(keyOfPlace(place))?.timeline,
+    catchUp: sharedRuns(read),
+    trouble: () => trouble,
+    async commit(place, events) {
+      await write(eventStatements(events, about(place)));
+      const timeline = kept.get(keyOfPlace(place))?.timeline;
+      if (timeline !== undefined) for (const event of events) applyEvent(timeline, event);
+    },
+    note(place, event) {
+      const one = kept.get(keyOfPlace(place));
+      if (one === undefined) return;
+      applyEvent(one.timeline, event);
+      one.noted.push(event);
+    },
+    async flush(place, since) {
+      const one = kept.get(keyOfPlace(place));
+      if (one === undefined) return;
+      const count = one.noted.length;
+      if (count > 0) await write(eventStatements(one.noted, about(place)));
+      one.noted = one.noted.slice(count);
+      const isDue =
+        (next ?? 0) - one.snapshot.entry > SNAPSHOT_ENTRIES ||
+        now().getTime() - one.snapshot.timeMs > SNAPSHOT_MS;
+      if (next === undefined || trouble !== undefined || !isDue) return;
+      const covers = next;
+      await write(
+        eventStatements(eventsOf(one.timeline, since), about(place), { id: uuidv7(now()), covers }),
+      );
+      one.snapshot = { entry: covers, timeMs: now().getTime() };
+    },
+  };
+}
+
+const foreignKeys = (count: number): string =>
+  `${count} statements about applied sets are ignored, because another key signed them; if it was this webhook's key, list it under "webhookKeys" in the Project`;
+
+/** Runs work one call at a time. All calls during a run share the next run, so each caller sees what happened before its call. */
+function sharedRuns(work: () => Promise<void>): () => Promise<void> {
+  let running: Promise<void> = Promise.resolve();
+  let waiting: Promise<void> | undefined;
+  return () => {
+    waiting ??= running.then(() => {
+      waiting = undefined;
+      running = work();
+      return running;
+    });
+    return waiting;
+  };
+}

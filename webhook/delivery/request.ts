@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+import { textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { type AdmittedObject, userInfoOf, type WriteRequest } from '../../engine/actor/index.ts';
+import { isObject, type JsonValue } from '../../engine/manifest/document.ts';
+import type { Review } from '../admission/review.ts';
+
+/** Finds the kind of a custom resource by its group and plural name. */
+export type KindOf = (group: string, resource: string) => string | undefined;
+
+const SCALED: Readonly<Record<string, string>> = {
+  'apps/deployments': 'Deployment',
+  'apps/statefulsets': 'StatefulSet',
+  'apps/replicasets': 'ReplicaSet',
+  '/replicationcontrollers': 'ReplicationController',
+};
+
+const admitted = (json: Uint8Array | undefined, value: JsonValue | undefined): AdmittedObject | undefined =>
+  json !== undefined && value !== undefined && isObject(value) ? { json, value } : undefined;
+
+/** Describes an admission as a write to one object. A Scale belongs to the object that it scales. */
+export function writeRequestOf(review: Review, kindOf: KindOf): WriteRequest {
+  const { operation, subResource, name, dryRun, change } = review;
+  const [document] = change.documents;
+  const given = admitted(document?.json, document?.value);
+  const [object, old] =
+    operation === 'DELETE' ? [undefined, given] : [given, admitted(change.oldObject, change.oldValue)];
+  const { group, kind } = subResource === 'scale' ? scaledBy(review, kindOf) : review;
+  // The API server gives a Namespace its own name as namespace.
+  const namespace = group === '' && kind === 'Namespace' ? undefined : review.namespace;
+  return {
+    ...{ operation, group, kind, name, dryRun },
+    id: [group, kind, namespace ?? '', name].join('/'),
+    user: change.user ?? userInfoOf({}),
+    ...(namespace === undefined ? {} : { namespace }),
+    ...(subResource === undefined ? {} : { subResource }),
+    ...(object && { object }),
+    ...(old && { old }),
+  };
+}
+
+/** An unknown resource keeps its plural name as its kind. No set has such an object, so the request is denied. */
+function scaledBy({ change }: Review, kindOf: KindOf): { readonly group: string; readonly kind: string } {
+  const request: unknown = parseJson(Buffer.from(change.request?.() ?? '{}').toString('utf8'));
+  const [group = '', resource = ''] = ['group', 'resource'].map((key) => textAt(request, 'resource', key));
+  return { group, kind: SCALED[`${group}/${resource}`] ?? kindOf(group, resource) ?? resource };
+}
