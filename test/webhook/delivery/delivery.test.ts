@@ -1,0 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
+// The cases share one file, because each test file would load Kubernetes' types again.
+import './steps.ts';
+import './time.ts';

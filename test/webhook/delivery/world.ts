@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+// The delivery check with real bundles and Kubernetes' own defaults, but with a clock, a ledger and a cluster that are plain values.
+import { afterAll } from '@jest/globals';
+import type { Order } from '../../../engine/approved/set.ts';
+import { expectObjects } from '../../../engine/content/index.ts';
+import type { Environment, Project } from '../../../engine/context/project.ts';
+import { APPLIED_TYPE } from '../../../engine/delivery/applied.ts';
+import type { Delivery } from '../../../engine/delivery/outcome.ts';
+import { readEvents } from '../../../engine/delivery/statements.ts';
+import type { JsonObject } from '../../../engine/manifest/index.ts';
+import { findInstallation } from '../../../project/installation.ts';
+import { parseReview } from '../../../webhook/admission/review.ts';
+import { openCatalogues } from '../../../webhook/delivery/approved.ts';
+import { deliver } from '../../../webhook/delivery/deliver.ts';
+import { openJournal } from '../../../webhook/delivery/journal.ts';
+import { openTimekeeper } from '../../../webhook/delivery/timekeeper.ts';
+import { openDerivation } from '../../../webhook/owners/index.ts';
+import { type BundleOptions, later, NOW, openApprover, PRODUCTION } from '../../engine/approved/approved.ts';
+
+type ApprovedSet = NonNullable<Awaited<ReturnType<typeof approver.verify>>>;
+
+const { toolchain } = findInstallation();
+const approver = openApprover();
+afterAll(() => approver.close());
+
+export const UID = '11111111-1111-1111-1111-111111111111';
+
+/** An object of the namespace `shop`. */
+export interface Thing extends JsonObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: JsonObject & { readonly name: string };
+}
+
+/** How a request differs from a real one by `ci`. */
+export interface Asking {
+  readonly user?: string;
+  readonly dryRun?: boolean;
+  /** Set if the request goes through although it is denied, as during a break-glass. */
+  readonly isForced?: boolean;
+}
+
+/** What a world starts with. */
+export interface WorldOptions {
+  readonly environment?: Partial<Environment>;
+  readonly project?: Partial<Project>;
+}
+
+const DELIVERERS = [
+  { name: 'ci', users: ['ci'], tools: ['helm'] },
+  { name: 'gitops', users: ['gitops'], tools: ['flux'], rollback: true },
+] as const;
+
+const idOf = ({ apiVersion, kind, metadata }: Thing): string => `${apiVersion}/${kind}/${metadata.name}`;
+
+async function withDefaults(thing: Thing): Promise<object> {
+  if (thing.kind === 'Secret') return thing;
+  const [expected] = await expectObjects([Buffer.from(JSON.stringify(thing))], { toolchain });
+  return expected?.defaulted ?? thing;
+}
+
+/** The findings of an answer, each as `rule` or `rule path`, and only denials if there are any. */
+export function rulesOf({ findings }: Delivery): readonly string[] {
+  const denials = findings.filter(({ result }) => result === 'fail');
+  return (denials.length > 0 ? denials : findings).map(({ rule, path }) =>
+    [rule.replace('delivery.', ''), ...(path === undefined ? [] : [path])].join(' '),
+  );
+}
+
+export async function openWorld(options: WorldOptions = {}) {
+  const environment: Environment = { ...PRODUCTION, ...options.environment };
+  const project: Project = { ...approver.project, deliverers: DELIVERERS, ...options.project, environments: [environment] };
+  const protection = { found: { project, directory: '.' }, only: undefined, policies: new Map() };
+  const world = {
+    time: NOW,
+    sets: new Map<string, ApprovedSet>(),
+    orders: new Array<Order>(),
+    stored: new Map<string, object>(),
+    ledger: new Array<string>(),
+    isLedgerDown: false,
+  };
+  const now = (): Date => world.time;
+  const catalogues = openCatalogues(toolchain);
+  const poll = (): Promise<void> => catalogues.use({ sets: [...world.sets.values()], orders: world.orders }, [environment]);
+  const refuseIfDown = (): void => {
+    if (world.isLedgerDown) throw new Error('the ledger is down');
+  };
+
+  /** Starts a replica, in the cluster with this uid. */
+  async function replica(uid = UID) {
+    const record = async (statement: string): Promise<void> => {
+      refuseIfDown();
+      world.ledger.push(statement);
+    };
+    const read = async ({ from = 0 }) => {
+      refuseIfDown();
+      const statements = world.ledger.flatMap((text, entry) => {
+        const events = entry < from ? undefined : readEvents(Buffer.from(text));
+        return events === undefined ? [] : [{ ...events, entry }];
+      });
+      return { statements, size: world.ledger.length, ignored: 0 };
+    };
+    const log = (): void => undefined;
+    const journal = openJournal({ reader: { read }, record, log, now });
+    const share = async (): Promise<void> => undefined;
+    const timekeeper = openTimekeeper({ journal, catalogues, cluster: () => ({ uid }), record, share, log, now });
+    journal.follow([timekeeper.placeOf(environment)], []);
+    await journal.catchUp();
+    const frame = {
+      ...{ protection, timekeeper, catchUp: journal.catchUp, definitions: undefined },
+      derivation: openDerivation({ api: undefined, log }),
+      ...{ sourcesAge: () => 'read 1 s ago', kindOf: () => undefined, place: async () => undefined },
+    };
+
+    /** Sends a request, and returns a function that ends it as the server would. */
+    async function begin(thing: Thing, request: object, { user = 'ci', dryRun = false, isForced = false }: Asking) {
+      const [group = '', version = ''] = thing.apiVersion.includes('/') ? thing.apiVersion.split('/') : ['', thing.apiVersion];
+      const asked = {
+        ...{ uid: 'u', name: thing.metadata.name, namespace: 'shop', userInfo: { username: user }, dryRun },
+        kind: { group, version, kind: thing.kind },
+        resource: { group, version, resource: `${thing.kind.toLowerCase()}s` },
+        ...request,
+      };
+      const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request: asked });
+      const delivered = await deliver(parseReview(Buffer.from(body)), environment, frame);
+      if (delivered === undefined) throw new Error('the request was not checked');
+      return async (store: () => void): Promise<Delivery> => {
+        if (isForced || delivered.delivery.findings.every(({ result }) => result !== 'fail')) {
+          await delivered.onAllowed?.();
+          if (!dryRun) store();
+        }
+        return delivered.delivery;
+      };
+    }
+
+    async function beginApply(thing: Thing, asking: Asking = {}): Promise<() => Promise<Delivery>> {
+      const [object, oldObject] = [await withDefaults(thing), world.stored.get(idOf(thing))];
+      const end = await begin(thing, { operation: oldObject ? 'UPDATE' : 'CREATE', object, oldObject }, asking);
+      return () => end(() => world.stored.set(idOf(thing), object));
+    }
+
+    return {
+      beginApply,
+      apply: async (thing: Thing, asking?: Asking) => (await beginApply(thing, asking))(),
+      remove: async (thing: Thing, asking: Asking = {}) => {
+        const oldObject = world.stored.get(idOf(thing)) ?? thing;
+        return (await begin(thing, { operation: 'DELETE', oldObject }, asking))(() => world.stored.delete(idOf(thing)));
+      },
+      send: async (thing: Thing, request: object, asking: Asking = {}) => (await begin(thing, request, asking))(() => undefined),
+      /** One turn of the server's loop. */
+      tend: async (): Promise<void> => {
+        await journal.catchUp();
+        await timekeeper.tend(environment, protection, (id) => !id.includes('/Unsent/'));
+      },
+    };
+  }
+
+  const first = await replica();
+  const pass = (hours: number): void => {
+    world.time = later(hours, world.time);
+  };
+
+  /** Has a set approved one minute from now, and lets the webhook know it. */
+  async function publish(objects: readonly Thing[], bundle: BundleOptions = {}): Promise<ApprovedSet> {
+    pass(1 / 60);
+    const { files } = await approver.bundle(objects, { time: world.time, ...bundle });
+    const set = await approver.verify(files, { now: world.time });
+    if (set === undefined) throw new Error('the bundle is for another environment');
+    world.sets.set(set.record, set);
+    await poll();
+    return set;
+  }
+
+  return Object.assign(world, first, {
+    ...{ replica, publish, pass, poll },
+    /** Publishes a set and applies all of it. */
+    async deploy(objects: readonly Thing[], bundle?: BundleOptions): Promise<ApprovedSet> {
+      const set = await publish(objects, bundle);
+      for (const thing of objects) {
+        const answer = await first.apply(thing);
+        if (answer.findings.some(({ result }) => result === 'fail')) throw new Error(JSON.stringify(answer));
+      }
+      return set;
+    },
+    /** Puts an object into the cluster without asking the webhook. */
+    async plant(thing: Thing): Promise<void> {
+      world.stored.set(idOf(thing), await withDefaults(thing));
+    },
+    /** Changes what the sources say about a record. */
+    async change(set: ApprovedSet, changes: Partial<ApprovedSet> | 'gone'): Promise<void> {
+      if (changes === 'gone') world.sets.delete(set.record);
+      else world.sets.set(set.record, { ...set, ...changes });
+      await poll();
+    },
+    async order(order: Order): Promise<void> {
+      world.orders.push(order);
+      await poll();
+    },
+    /** The `applied/v1` statements so far, as status, missing and extra objects. */
+    reports: (): readonly unknown[] =>
+      world.ledger
+        .map((text) => JSON.parse(text))
+        .filter(({ predicateType }) => predicateType === APPLIED_TYPE)
+        .map(({ predicate: { status, missing, extra } }) => [status, ...missing, ...extra]),
+  });
+}
+
+export type World = Awaited<ReturnType<typeof openWorld>>;
