@@ -39,23 +39,43 @@ describe('a write of a deliverer', () => {
     const set = await world.publish([web()]);
     const { findings } = await world.apply(web('2', { pod: { hostNetwork: true } }));
     expect(findings.map(({ path, message, remedy }) => [path, message, remedy])).toEqual([
-      [undefined, `the object differs from approved set sha256:${set.digest.slice(0, 12)} in 2 places`, `${APPROVERS}; read 1 s ago`],
-      [`${POD}/containers/0/image`, 'approved "registry.example/web:1", given "registry.example/web:2"', undefined],
+      [
+        undefined,
+        `the object differs from approved set sha256:${set.digest.slice(0, 12)} in 2 places`,
+        `${APPROVERS}; read 1 s ago`,
+      ],
+      [
+        `${POD}/containers/0/image`,
+        'approved "registry.example/web:1", given "registry.example/web:2"',
+        undefined,
+      ],
       [`${POD}/hostNetwork`, 'approved nothing, given true', undefined],
     ]);
   });
 
-  const init = (...names: string[]) => ({ initContainers: names.map((name) => ({ name, image: 'registry.example/web:1' })) });
-  const approved = { pod: init('a', 'b'), container: { args: ['x', 'y'] }, metadata: { labels: { a: '1', b: '2' } } };
+  const init = (...names: string[]) => ({
+    initContainers: names.map((name) => ({ name, image: 'registry.example/web:1' })),
+  });
+  const approved = {
+    pod: init('a', 'b'),
+    container: { args: ['x', 'y'] },
+    metadata: { labels: { a: '1', b: '2' } },
+  };
   const sidecar = { name: 'side', image: 'registry.example/web:1' };
   const main = { name: 'web', image: 'registry.example/web:1', args: ['x', 'y'] };
 
   it.each<[string, Thing]>([
     ['a changed image', web('2', approved)],
     ['an added container', web('1', { ...approved, pod: { ...approved.pod, containers: [main, sidecar] } })],
-    ['an added variable', web('1', { ...approved, container: { ...approved.container, env: [{ name: 'A', value: '1' }] } })],
+    [
+      'an added variable',
+      web('1', { ...approved, container: { ...approved.container, env: [{ name: 'A', value: '1' }] } }),
+    ],
     ['an added hostNetwork', web('1', { ...approved, pod: { ...approved.pod, hostNetwork: true } })],
-    ['an annotation outside of the allowed prefixes', web('1', { ...approved, metadata: { ...approved.metadata, annotations: { a: 'b' } } })],
+    [
+      'an annotation outside of the allowed prefixes',
+      web('1', { ...approved, metadata: { ...approved.metadata, annotations: { a: 'b' } } }),
+    ],
     ['another order of initContainers', web('1', { ...approved, pod: init('b', 'a') })],
     ['another order of args', web('1', { ...approved, container: { args: ['y', 'x'] } })],
     ['another number of replicas', web('1', { ...approved, spec: { replicas: 9 } })],
@@ -69,7 +89,9 @@ describe('a write of a deliverer', () => {
   it('is allowed with another order of labels', async () => {
     const world = await openWorld();
     await world.publish([web('1', approved)]);
-    expect(rulesOf(await world.apply(web('1', { ...approved, metadata: { labels: { b: '2', a: '1' } } })))).toEqual(['approved']);
+    expect(
+      rulesOf(await world.apply(web('1', { ...approved, metadata: { labels: { b: '2', a: '1' } } }))),
+    ).toEqual(['approved']);
   });
 
   it('may have the marks of a tool only if the requester is listed with that tool', async () => {
@@ -112,11 +134,15 @@ describe('a write of a deliverer', () => {
   it('needs no record if it changes nothing', async () => {
     const world = await openWorld();
     await world.plant(web());
-    expect(rulesOf(await world.apply(web('1', { metadata: { finalizers: ['example.com/keep'] } })))).toEqual(['unchanged']);
+    expect(rulesOf(await world.apply(web('1', { metadata: { finalizers: ['example.com/keep'] } })))).toEqual([
+      'unchanged',
+    ]);
   });
 
   it('only warns while the environment does not enforce records', async () => {
-    const world = await openWorld({ environment: { enforceRecord: { mode: 'warn', denyFrom: '2026-11-25' } } });
+    const world = await openWorld({
+      environment: { enforceRecord: { mode: 'warn', denyFrom: '2026-11-25' } },
+    });
     expect((await world.apply(config('a'))).findings).toMatchObject([{ result: 'warn', wouldDeny: true }]);
     world.pass(12);
     expect((await world.apply(config('b'))).findings).toMatchObject([{ result: 'fail' }]);
@@ -130,7 +156,9 @@ describe('a write of a deliverer', () => {
   it('leaves a connection to the rules', async () => {
     const world = await openWorld();
     const options = { apiVersion: 'v1', kind: 'PodExecOptions', metadata: { name: 'web' } };
-    expect(rulesOf(await world.send(options, { operation: 'CONNECT', subResource: 'exec', object: options }))).toEqual(['connect']);
+    expect(
+      rulesOf(await world.send(options, { operation: 'CONNECT', subResource: 'exec', object: options })),
+    ).toEqual(['connect']);
   });
 });
 
@@ -159,7 +187,11 @@ describe('a record that does not count', () => {
     const world = await openWorld();
     await world.deploy([web()]);
     await world.publish([web('2')], { signer: 'bob' });
-    expect(rulesOf(await world.apply(web('2')))).toEqual(['content', `content ${POD}/containers/0/image`, 'record']);
+    expect(rulesOf(await world.apply(web('2')))).toEqual([
+      'content',
+      `content ${POD}/containers/0/image`,
+      'record',
+    ]);
   });
 
   it('approves nothing in a namespace outside of its scope', async () => {
@@ -173,7 +205,8 @@ describe('a Secret', () => {
   it('may have any values, but only the approved keys and type', async () => {
     const world = await openWorld();
     await world.publish([secret({ password: 'AA==' })]);
-    const rules = async (given: Thing): Promise<unknown> => rulesOf(await world.apply(given, { dryRun: true }))[0];
+    const rules = async (given: Thing): Promise<unknown> =>
+      rulesOf(await world.apply(given, { dryRun: true }))[0];
     expect(await rules(secret({ password: 'aHVudGVyMg==' }))).toBe('approved');
     expect(await rules(secret({ password: 'AA==', user: 'AA==' }))).toBe('secret');
     expect(await rules(secret({ password: 'AA==' }, 'example.com/other'))).toBe('secret');
@@ -200,12 +233,19 @@ describe('a Secret', () => {
 
   it('does not pass as a release by its type alone', async () => {
     const world = await openWorld();
-    expect(rulesOf(await world.apply(secret({ release: 'AA==' }, 'helm.sh/release.v1')))).toEqual(['candidates']);
+    expect(rulesOf(await world.apply(secret({ release: 'AA==' }, 'helm.sh/release.v1')))).toEqual([
+      'candidates',
+    ]);
   });
 });
 
 describe('scaling by a person', () => {
-  const scale = (replicas: number) => ({ apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'web' }, spec: { replicas } });
+  const scale = (replicas: number) => ({
+    apiVersion: 'autoscaling/v1',
+    kind: 'Scale',
+    metadata: { name: 'web' },
+    spec: { replicas },
+  });
   const request = (from: number, to: number) => ({
     ...{ operation: 'UPDATE', subResource: 'scale', object: scale(to), oldObject: scale(from) },
     kind: { group: 'autoscaling', version: 'v1', kind: 'Scale' },
@@ -243,7 +283,8 @@ describe('a deletion', () => {
     const world = await openWorld();
     await world.deploy([web(), POLICY]);
     await world.publish([], { deletes: [web(), POLICY] });
-    for (const thing of [web(), POLICY, POLICY]) expect(rulesOf(await world.remove(thing))).toEqual(['approved']);
+    for (const thing of [web(), POLICY, POLICY])
+      expect(rulesOf(await world.remove(thing))).toEqual(['approved']);
     expect(rulesOf(await world.apply(web()))).toEqual(['record']);
   });
 
@@ -319,8 +360,14 @@ describe('a deletion', () => {
 
   it('of a pod is allowed if a controller replaces it', async () => {
     const world = await openWorld();
-    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: '1', controller: true }];
-    const pod = (metadata: object): Thing => ({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web-1', ...metadata } });
+    const ownerReferences = [
+      { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: '1', controller: true },
+    ];
+    const pod = (metadata: object): Thing => ({
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'web-1', ...metadata },
+    });
     expect(rulesOf(await world.remove(pod({ ownerReferences }), { user: 'alice' }))).toEqual(['replaceable']);
     expect(rulesOf(await world.remove(pod({}), { user: 'alice' }))).toEqual(['delete']);
   });

@@ -3,7 +3,11 @@
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import type { Thing } from './world.ts';
 
-const metadata = (name: string, more: JsonObject = {}): Thing['metadata'] => ({ name, namespace: 'shop', ...more });
+const metadata = (name: string, more: JsonObject = {}): Thing['metadata'] => ({
+  name,
+  namespace: 'shop',
+  ...more,
+});
 
 export const config = (name: string, value = '1', more: JsonObject = {}): Thing => ({
   apiVersion: 'v1',
@@ -26,11 +30,19 @@ interface Parts {
   readonly container?: JsonObject;
 }
 
-export const web = (version = '1', { name = 'web', pod = {}, container = {}, ...parts }: Parts = {}): Thing => ({
+export const web = (
+  version = '1',
+  { name = 'web', pod = {}, container = {}, ...parts }: Parts = {},
+): Thing => ({
   apiVersion: 'apps/v1',
   kind: 'Deployment',
   metadata: metadata(name, parts.metadata),
-  spec: { replicas: 2, selector: { matchLabels: { app: 'web' } }, template: template(version, pod, container), ...parts.spec },
+  spec: {
+    replicas: 2,
+    selector: { matchLabels: { app: 'web' } },
+    template: template(version, pod, container),
+    ...parts.spec,
+  },
 });
 
 export const job = (version = '1', more: JsonObject = {}): Thing => ({
@@ -40,7 +52,12 @@ export const job = (version = '1', more: JsonObject = {}): Thing => ({
   spec: { template: template(version, { restartPolicy: 'Never' }, {}) },
 });
 
-export const secret = (data: JsonObject, type = 'Opaque', name = 'database', more: JsonObject = {}): Thing => ({
+export const secret = (
+  data: JsonObject,
+  type = 'Opaque',
+  name = 'database',
+  more: JsonObject = {},
+): Thing => ({
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: metadata(name, more),

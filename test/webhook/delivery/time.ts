@@ -13,7 +13,12 @@ const about = ({ time }: World) => ({
   ...{ id: '0'.repeat(64), environment: 'production' },
   ...{ time: time.toISOString(), until: later(8, time).toISOString() },
 });
-const rollbackTo = (set: ApprovedSet, world: World): Order => ({ kind: 'rollback', set: set.digest, person: 'bob', ...about(world) });
+const rollbackTo = (set: ApprovedSet, world: World): Order => ({
+  kind: 'rollback',
+  set: set.digest,
+  person: 'bob',
+  ...about(world),
+});
 const reinstate = (sets: readonly ApprovedSet[], clusterUid: string, world: World): Order => ({
   ...{ kind: 'reinstate', sets: sets.map(({ digest }) => digest), clusterUid, people: ['bob', 'carol'] },
   ...about(world),
@@ -32,7 +37,9 @@ describe('the start of a set', () => {
     const world = await openWorld();
     await world.publish([web()]);
     world.pass(8.1);
-    expect((await world.apply(web())).findings[0]?.message).toMatch(/does not count: it had to be applied by 2026-11-24T20:01Z$/);
+    expect((await world.apply(web())).findings[0]?.message).toMatch(
+      /does not count: it had to be applied by 2026-11-24T20:01Z$/,
+    );
   });
 
   it('lets the rest of the set follow after startBy', async () => {
@@ -235,7 +242,10 @@ describe('a rollback', () => {
     world.pass(89 * DAY);
     await world.order(rollbackTo(first, world));
     const answer = await world.apply(web('1'));
-    expect([rulesOf(answer), answer.previous]).toEqual([['approved', 'rollback'], { digest: first.record, relation: 'rollback-to' }]);
+    expect([rulesOf(answer), answer.previous]).toEqual([
+      ['approved', 'rollback'],
+      { digest: first.record, relation: 'rollback-to' },
+    ]);
   });
 
   it.each([
@@ -246,7 +256,9 @@ describe('a rollback', () => {
     const { world, first } = await upgraded({ environment });
     world.pass(hours);
     await world.order(rollbackTo(first, world));
-    expect((await world.apply(web('1'), { user: 'gitops' })).findings[0]?.message).toMatch(/rollbacks are allowed for \d+d$/);
+    expect((await world.apply(web('1'), { user: 'gitops' })).findings[0]?.message).toMatch(
+      /rollbacks are allowed for \d+d$/,
+    );
   });
 
   it('is denied to a revoked set', async () => {
@@ -268,7 +280,10 @@ describe('a rollback', () => {
     await world.order(rollbackTo(first, world));
     await world.apply(web('1'));
     world.pass(1);
-    expect([await world.apply(web('2')), await world.apply(web('1'))].map(rulesOf)).toEqual([['approved'], ['record']]);
+    expect([await world.apply(web('2')), await world.apply(web('1'))].map(rulesOf)).toEqual([
+      ['approved'],
+      ['record'],
+    ]);
   });
 
   it('needs no declaration from a deliverer that the Project allows to roll back', async () => {
@@ -283,7 +298,11 @@ describe('a rollback', () => {
       return rulesOf(await world.apply(byHelm(web('1'), name), { user, dryRun: true }))[0];
     };
     await world.apply(release('pending-rollback'));
-    expect([await rules('shop'), await rules('other'), await rules('shop', 'mallory')]).toEqual(['approved', 'record', 'record']);
+    expect([await rules('shop'), await rules('other'), await rules('shop', 'mallory')]).toEqual([
+      'approved',
+      'record',
+      'record',
+    ]);
     await world.apply(release('failed'));
     expect(await rules('shop')).toBe('record');
   });
@@ -325,7 +344,10 @@ describe('replicas and clusters', () => {
     world.pass(9);
     await world.plant(web('drifted'));
     const fresh = await world.replica();
-    expect([await fresh.apply(web('1')), await fresh.apply(web('2'))].map(rulesOf)).toEqual([['record'], ['approved']]);
+    expect([await fresh.apply(web('1')), await fresh.apply(web('2'))].map(rulesOf)).toEqual([
+      ['record'],
+      ['approved'],
+    ]);
   });
 
   it('a replica that cannot read the ledger denies, until it can', async () => {
@@ -367,7 +389,9 @@ describe('replicas and clusters', () => {
     const other = await world.replica(OTHER_UID);
     await world.publish([web()]);
     expect(rulesOf(await world.apply(web(), { dryRun: true }))).toEqual(['approved']);
-    expect((await other.apply(web())).findings[0]?.message).toMatch(/this cluster \(uid 2{8}-.*\) is not enrolled$/);
+    expect((await other.apply(web())).findings[0]?.message).toMatch(
+      /this cluster \(uid 2{8}-.*\) is not enrolled$/,
+    );
     await world.order(reinstate([], OTHER_UID, world));
     await other.tend();
     expect(rulesOf(await other.apply(web()))).toEqual(['approved']);

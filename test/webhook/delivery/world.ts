@@ -69,19 +69,25 @@ export function rulesOf({ findings }: Delivery): readonly string[] {
 
 export async function openWorld(options: WorldOptions = {}) {
   const environment: Environment = { ...PRODUCTION, ...options.environment };
-  const project: Project = { ...approver.project, deliverers: DELIVERERS, ...options.project, environments: [environment] };
+  const project: Project = {
+    ...approver.project,
+    deliverers: DELIVERERS,
+    ...options.project,
+    environments: [environment],
+  };
   const protection = { found: { project, directory: '.' }, only: undefined, policies: new Map() };
   const world = {
     time: NOW,
     sets: new Map<string, ApprovedSet>(),
-    orders: new Array<Order>(),
+    orders: [] as Order[],
     stored: new Map<string, object>(),
-    ledger: new Array<string>(),
+    ledger: [] as string[],
     isLedgerDown: false,
   };
   const now = (): Date => world.time;
   const catalogues = openCatalogues(toolchain);
-  const poll = (): Promise<void> => catalogues.use({ sets: [...world.sets.values()], orders: world.orders }, [environment]);
+  const poll = (): Promise<void> =>
+    catalogues.use({ sets: [...world.sets.values()], orders: world.orders }, [environment]);
   const refuseIfDown = (): void => {
     if (world.isLedgerDown) throw new Error('the ledger is down');
   };
@@ -103,7 +109,15 @@ export async function openWorld(options: WorldOptions = {}) {
     const log = (): void => undefined;
     const journal = openJournal({ reader: { read }, record, log, now });
     const share = async (): Promise<void> => undefined;
-    const timekeeper = openTimekeeper({ journal, catalogues, cluster: () => ({ uid }), record, share, log, now });
+    const timekeeper = openTimekeeper({
+      journal,
+      catalogues,
+      cluster: () => ({ uid }),
+      record,
+      share,
+      log,
+      now,
+    });
     journal.follow([timekeeper.placeOf(environment)], []);
     await journal.catchUp();
     const frame = {
@@ -113,15 +127,25 @@ export async function openWorld(options: WorldOptions = {}) {
     };
 
     /** Sends a request, and returns a function that ends it as the server would. */
-    async function begin(thing: Thing, request: object, { user = 'ci', dryRun = false, isForced = false }: Asking) {
-      const [group = '', version = ''] = thing.apiVersion.includes('/') ? thing.apiVersion.split('/') : ['', thing.apiVersion];
+    async function begin(
+      thing: Thing,
+      request: object,
+      { user = 'ci', dryRun = false, isForced = false }: Asking,
+    ) {
+      const [group = '', version = ''] = thing.apiVersion.includes('/')
+        ? thing.apiVersion.split('/')
+        : ['', thing.apiVersion];
       const asked = {
         ...{ uid: 'u', name: thing.metadata.name, namespace: 'shop', userInfo: { username: user }, dryRun },
         kind: { group, version, kind: thing.kind },
         resource: { group, version, resource: `${thing.kind.toLowerCase()}s` },
         ...request,
       };
-      const body = JSON.stringify({ apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', request: asked });
+      const body = JSON.stringify({
+        apiVersion: 'admission.k8s.io/v1',
+        kind: 'AdmissionReview',
+        request: asked,
+      });
       const delivered = await deliver(parseReview(Buffer.from(body)), environment, frame);
       if (delivered === undefined) throw new Error('the request was not checked');
       return async (store: () => void): Promise<Delivery> => {
@@ -135,7 +159,11 @@ export async function openWorld(options: WorldOptions = {}) {
 
     async function beginApply(thing: Thing, asking: Asking = {}): Promise<() => Promise<Delivery>> {
       const [object, oldObject] = [await withDefaults(thing), world.stored.get(idOf(thing))];
-      const end = await begin(thing, { operation: oldObject ? 'UPDATE' : 'CREATE', object, oldObject }, asking);
+      const end = await begin(
+        thing,
+        { operation: oldObject ? 'UPDATE' : 'CREATE', object, oldObject },
+        asking,
+      );
       return () => end(() => world.stored.set(idOf(thing), object));
     }
 
@@ -144,9 +172,12 @@ export async function openWorld(options: WorldOptions = {}) {
       apply: async (thing: Thing, asking?: Asking) => (await beginApply(thing, asking))(),
       remove: async (thing: Thing, asking: Asking = {}) => {
         const oldObject = world.stored.get(idOf(thing)) ?? thing;
-        return (await begin(thing, { operation: 'DELETE', oldObject }, asking))(() => world.stored.delete(idOf(thing)));
+        return (await begin(thing, { operation: 'DELETE', oldObject }, asking))(() =>
+          world.stored.delete(idOf(thing)),
+        );
       },
-      send: async (thing: Thing, request: object, asking: Asking = {}) => (await begin(thing, request, asking))(() => undefined),
+      send: async (thing: Thing, request: object, asking: Asking = {}) =>
+        (await begin(thing, request, asking))(() => undefined),
       /** One turn of the server's loop. */
       tend: async (): Promise<void> => {
         await journal.catchUp();
