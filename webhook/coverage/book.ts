@@ -72,7 +72,8 @@ export function openBook({ memory, recording, environments, gauges, log, now }: 
 }
 
 function withGap(waiting: readonly Gap[], gap: Gap): readonly Gap[] {
-  const last = waiting.length < MOST_WAITING ? undefined : waiting.findLast(({ cause }) => cause === gap.cause);
+  const last =
+    waiting.length < MOST_WAITING ? undefined : waiting.findLast(({ cause }) => cause === gap.cause);
   if (last === undefined) return [...waiting, gap];
   const { records, ...joined } = { ...gap, from: last.from };
   const sum = records === undefined || last.records === undefined ? {} : { records: records + last.records };

@@ -46,7 +46,8 @@ export function openCoverage(options: CoverageOptions): Coverage {
   publishLags(gauges, () => (environments().length > 0 ? { memory: later.lag() } : {}));
   // The last run ended while records waited in its memory.
   const { waitingSince } = memory.read();
-  if (waitingSince !== undefined) book.report({ cause: 'records-lost', from: waitingSince, to: now().toISOString() });
+  if (waitingSince !== undefined)
+    book.report({ cause: 'records-lost', from: waitingSince, to: now().toISOString() });
   const noteWaiting = (): void => memory.write({ waitingSince: later.since()?.toISOString() });
   const tick = (): Promise<void> => {
     noteWaiting();
@@ -60,7 +61,8 @@ export function openCoverage(options: CoverageOptions): Coverage {
       if (memory.read().waitingSince === undefined) noteWaiting();
       return queued;
     },
-    watch: (configuration, signer) => watchConfiguration({ configuration, signer, memory, book, gauges, now }),
+    watch: (configuration, signer) =>
+      watchConfiguration({ configuration, signer, memory, book, gauges, now }),
     async close() {
       clearInterval(timer);
       await later.close();

@@ -17,7 +17,11 @@ export interface Sighting {
 
 /** Undefined for a malformed value. */
 export function sightingOf(value: unknown): Sighting | undefined {
-  const [uid, generation, ms] = [at(value, 'uid'), at(value, 'generation'), Date.parse(textAt(value, 'time') ?? '')];
+  const [uid, generation, ms] = [
+    at(value, 'uid'),
+    at(value, 'generation'),
+    Date.parse(textAt(value, 'time') ?? ''),
+  ];
   if (typeof uid !== 'string' || typeof generation !== 'number' || Number.isNaN(ms)) return undefined;
   return { uid, generation, time: new Date(ms).toISOString() };
 }
@@ -33,7 +37,10 @@ export async function sealOf(sighting: Sighting, signer: SealSigner): Promise<st
 }
 
 /** Reads the annotation. A missing or damaged one is no seal. */
-export function readSeal(text: string | undefined, publicKeyPem: string): (Sighting & { readonly isSigned: boolean }) | undefined {
+export function readSeal(
+  text: string | undefined,
+  publicKeyPem: string,
+): (Sighting & { readonly isSigned: boolean }) | undefined {
   try {
     const value: unknown = parseJson(text ?? '');
     const sighting = sightingOf(value);

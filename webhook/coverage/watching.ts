@@ -56,7 +56,10 @@ export function watchConfiguration(options: WatchOptions): ConfigurationWatch {
       const isWhole = (seal?.isSigned === true && isOf(seal, stored)) || isOf(whole, stored);
       if (version !== undefined && isWhole) return onWhole(version);
       const times = [whole?.time, seal?.isSigned === true || whole === undefined ? seal?.time : undefined];
-      const last = times.filter((time) => time !== undefined).sort().at(-1);
+      const last = times
+        .filter((time) => time !== undefined)
+        .sort()
+        .at(-1);
       // No server has sealed this configuration yet, so the protection has not begun.
       if (last === undefined && open === undefined) return;
       const [from = ''] = [open?.from ?? last, now().toISOString()].sort();
@@ -71,18 +74,27 @@ export function watchConfiguration(options: WatchOptions): ConfigurationWatch {
     },
     async sealFor(stored, isChanging) {
       const [{ version }, seal] = [stored, sealIn(stored)];
-      if (version === undefined || (!isChanging && seal?.isSigned === true && isOf(seal, stored))) return undefined;
-      const next = { uid: version.uid, generation: version.generation + Number(isChanging), time: now().toISOString() };
+      if (version === undefined || (!isChanging && seal?.isSigned === true && isOf(seal, stored)))
+        return undefined;
+      const next = {
+        uid: version.uid,
+        generation: version.generation + Number(isChanging),
+        time: now().toISOString(),
+      };
       return sealOf(next, signer).catch(() => undefined);
     },
   };
 }
 
 const isOf = (sighting: Sighting | undefined, stored: Seen | undefined): boolean =>
-  sighting !== undefined && sighting.uid === stored?.version?.uid && sighting.generation === stored.version.generation;
+  sighting !== undefined &&
+  sighting.uid === stored?.version?.uid &&
+  sighting.generation === stored.version.generation;
 
 function causeOf(stored: Seen | undefined): GapCause {
   if (stored === undefined) return 'missing';
   if (stored.webhooks.length === 0) return stored.annotation('off') === undefined ? 'missing' : 'off';
-  return stored.webhooks.some((one) => textAt(one, 'failurePolicy') !== 'Fail') ? 'failures-ignored' : 'altered';
+  return stored.webhooks.some((one) => textAt(one, 'failurePolicy') !== 'Fail')
+    ? 'failures-ignored'
+    : 'altered';
 }
