@@ -77,3 +77,8 @@ export function gapOf(predicate: unknown): Gap | undefined {
 /** One sentence about a gap. */
 export const gapText = ({ cause, from, to, records }: Gap): string =>
   `${GAP_CAUSES[cause]}${records === undefined ? '' : ` (${records})`} ${to === undefined ? `since ${from}` : `between ${from} and ${to}`}`;
+
+/** From the mildest to the worst. */
+const RANKS: readonly GapCause[] = ['records-lost', 'altered', 'failures-ignored', 'off', 'missing'];
+
+export const worseOf = (a: GapCause, b: GapCause): GapCause => (RANKS.indexOf(b) > RANKS.indexOf(a) ? b : a);

@@ -259,7 +259,6 @@ async function rulesFor(load: Load, of: { project?: Project; environment?: strin
     found: load.found,
     environment,
     folders: [],
-    published: load.published(),
     now: load.now(),
   });
   load.notes.push(...notes);
