@@ -25,6 +25,7 @@ ${body}
 it('tells which rules act only at admission, by what they read or by their metadata', async () => {
   const sources = [
     native('who', 'deny contains "x" if input.request.userInfo.username == "x"'),
+    native('asks', 'deny contains "x" if input.context.actor.type == "human"'),
     native('before', 'old := input.oldObject\ndeny contains "x" if old.spec != input.object.spec'),
     native('helped', 'import data.countersign.lib.own\ndeny contains "x" if own.is_update'),
     native('stated', 'deny contains "x" if input.operation == "UPDATE"', ', acts_at: admission'),
@@ -40,8 +41,15 @@ it('tells which rules act only at admission, by what they read or by their metad
   ];
   const rules = await rulesOf(sources, { names: ['main'], all: false }, toolchain);
   const atAdmission = rules.filter(({ actsAt }) => actsAt === 'admission').map(({ code }) => code);
-  expect(atAdmission).toEqual(['own.before', 'own.helped', 'own.stated', 'own.who', 'main.deny_a']);
-  expect(rules).toHaveLength(8);
+  expect(atAdmission).toEqual([
+    'own.asks',
+    'own.before',
+    'own.helped',
+    'own.stated',
+    'own.who',
+    'main.deny_a',
+  ]);
+  expect(rules).toHaveLength(9);
 });
 
 it('a rule that also acts without a request is not one of admissions', async () => {
