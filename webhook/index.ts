@@ -46,7 +46,7 @@ export {
   openClusterApi,
   openListing,
 } from './cluster/index.ts';
-export { type Diagnosis, examineCluster } from './diagnosis/index.ts';
+export { type Diagnosis, examineCluster, examineGuard } from './diagnosis/index.ts';
 export { WebhookError, type WebhookErrorCode } from './error.ts';
 export { listedInventory } from './inventory/index.ts';
 export { DEFAULT_LIMITS, type Limits } from './limits.ts';

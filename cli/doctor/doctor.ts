@@ -17,10 +17,13 @@ import { hostOf, type Io, mayColour } from '../io.ts';
 import { paintFor } from '../output/text/paint.ts';
 import { DEFAULT_NAME, objectName } from '../serve/registration.ts';
 import { judgeSettings } from '../serve/serve.ts';
+import { GUARD_FLAGS, guardSettings } from './guard.ts';
 import { examineProject } from './project.ts';
 import { countsOf, doctorJson, doctorText } from './report.ts';
 
 const DEFAULT_DAYS = 14;
+/** The flags that ask for a cluster. */
+const CLUSTER_FLAGS = ['kubeconfig', 'context', 'configuration', ...Object.keys(GUARD_FLAGS)];
 
 export const doctor: Verb = {
   name: 'doctor',
@@ -29,6 +32,7 @@ export const doctor: Verb = {
   positionals: '',
   details: [
     'Changes nothing: the only write is a dry run. Without a kubeconfig, only the Project is examined.',
+    'If an environment requires a record, doctor also lists who can get around the webhook.',
     'Exit code: 0 nothing fails; 1 something fails; 3 or 4 the Project or its policies cannot be loaded; 5 a part of the cluster cannot be read.',
   ].join('\n'),
   flags: {
@@ -46,7 +50,8 @@ export const doctor: Verb = {
       value: 'NAME',
       help: `name of the ValidatingWebhookConfiguration (default ${DEFAULT_NAME})`,
     },
-    'no-cluster': { excludes: ['kubeconfig', 'context', 'configuration'], help: 'examine only the Project' },
+    'no-cluster': { excludes: CLUSTER_FLAGS, help: 'examine only the Project' },
+    ...GUARD_FLAGS,
     days: { value: 'N', help: `warn of dates within this many days (default ${DEFAULT_DAYS})` },
     format: { value: 'text|json', help: 'how to print the results' },
     'fail-on': { value: 'fail|warn', help: 'warn: exit with 1 for warnings too' },
@@ -96,7 +101,7 @@ function choice(args: Args, flag: string, known: readonly string[]): string | un
 
 /** Whether the user has named a cluster, or kubectl would find one. */
 function hasKubeconfig(args: Args, { env }: Io): boolean {
-  if (['kubeconfig', 'context', 'configuration'].some((flag) => args.has(flag))) return true;
+  if (CLUSTER_FLAGS.some((flag) => args.has(flag))) return true;
   const home = env['HOME'] ?? env['USERPROFILE'];
   return (
     Boolean(env['KUBECONFIG'] || env['KUBERNETES_SERVICE_HOST']) ||
@@ -150,7 +155,8 @@ async function inCluster(
   { project, parts }: Local,
   io: Io,
 ): Promise<readonly Diagnosis[]> {
-  const { examineCluster, openClusterApi } = await import('../../webhook/index.ts');
+  const guard = guardSettings(args, project);
+  const { examineCluster, examineGuard, openClusterApi } = await import('../../webhook/index.ts');
   const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
   const api = await openClusterApi({
     ...(kubeconfig === undefined ? {} : { kubeconfig }),
@@ -160,7 +166,11 @@ async function inCluster(
     now: io.now,
   });
   try {
-    return await examineCluster({ api, name, project, parts, now: io.now() });
+    const found = await examineCluster({ api, name, project, parts, now: io.now() });
+    const isUnreachable = found.some(({ subject }) => subject === 'cluster');
+    return guard === undefined || isUnreachable
+      ? found
+      : [...found, ...(await examineGuard({ api, name, project, ...guard }))];
   } finally {
     api.close();
   }

@@ -4,6 +4,7 @@ import { endOfExemption } from '../../engine/context/exemptions.ts';
 import type { Environment, Project } from '../../engine/context/project.ts';
 import type { Enforce } from '../../engine/decide/enforcement.ts';
 import type { Diagnosis } from '../../webhook/index.ts';
+import { examineProtection } from './protection.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -15,6 +16,7 @@ export interface Horizon {
 
 export const examineProject = (project: Project, horizon: Horizon): readonly Diagnosis[] => [
   settingsOf(project),
+  ...examineProtection(project),
   ...exemptionsOf(project, horizon),
   ...datesOf(project, horizon),
 ];
@@ -66,12 +68,14 @@ function exemptionsOf({ exemptions = [] }: Project, horizon: Horizon): readonly 
 function enforcementsIn({
   name,
   enforce,
+  enforceRecord,
   packs = [],
   rules = {},
 }: Environment): readonly (readonly [string, Enforce | undefined])[] {
   const place = `environment ${JSON.stringify(name)}`;
   return [
     [place, enforce],
+    [`the required record in ${place}`, enforceRecord],
     ...packs.map((pack) => [`pack ${JSON.stringify(pack.name)} in ${place}`, pack.enforce] as const),
     ...Object.entries(rules).map(([code, one]) => [`rule ${JSON.stringify(code)} in ${place}`, one] as const),
   ];

@@ -23,8 +23,9 @@ export const doctorJson = (diagnoses: readonly Diagnosis[], time: Date): string 
   `${jsonText({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Diagnosis', time: time.toISOString(), counts: countsOf(diagnoses), results: diagnoses }, 2)}\n`;
 
 export function doctorText(diagnoses: readonly Diagnosis[], paint: Paint): string {
-  const lines = diagnoses.flatMap(({ subject, result, message, hint }) => [
+  const lines = diagnoses.flatMap(({ subject, result, message, hint, details = [] }) => [
     `${paint(COLOURS[result], result.padEnd(RESULT_WIDTH))} ${subject}: ${oneLine(message)}`,
+    ...details.map((line) => `${' '.repeat(RESULT_WIDTH)}     ${oneLine(line)}`),
     ...(hint === undefined ? [] : [`${' '.repeat(RESULT_WIDTH)} ${paint(DIM, `hint: ${oneLine(hint)}`)}`]),
   ]);
   const { ok, warn, fail, unknown } = countsOf(diagnoses);

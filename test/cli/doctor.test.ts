@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { examineProject } from '../../cli/doctor/project.ts';
+import { examineProtection } from '../../cli/doctor/protection.ts';
 import type { Project } from '../../engine/context/project.ts';
 import { countersign } from './world.ts';
 
@@ -55,6 +56,32 @@ ok      policies: the policies of all environments load
   it('does not succeed if there is nothing to examine', async () => {
     const { exit, out } = await countersign(['doctor', '--no-cluster']);
     expect({ exit, out }).toEqual({ exit: 3, out: '' });
+  });
+
+  it.each([
+    [{}, []],
+    [{ approvals: [], require: ['policy'] }, []],
+    [{ approvals: [] }, ['warn: has approvals, but the webhook admits changes that nobody approved']],
+    [
+      { require: ['record'] },
+      [
+        'fail: can accept no record, because the Project has no recordSources',
+        'fail: can accept no record, because no key is trusted to sign its records',
+        'fail: can accept no record, because the Project trusts no ledger',
+      ],
+    ],
+  ] as const)('examines what the environment %j requires', (stated, results) => {
+    const project: Project = {
+      unmapped: 'warn',
+      policies: [],
+      digest: '',
+      environments: [{ name: 'live', tier: 'production', ...stated }],
+    };
+    expect(
+      examineProtection(project).map(
+        ({ result, message }) => `${result}:${message.replace('environment "live"', '')}`,
+      ),
+    ).toEqual(results);
   });
 
   it('names the dates that are near or have passed', () => {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { WebhookError } from '../error.ts';
 
 /** The subjects that `countersign doctor` examines. */
 export type Subject =
@@ -16,7 +17,26 @@ export type Subject =
   | 'volumes'
   | 'database'
   | 'dependencies'
-  | 'other-webhooks';
+  | 'other-webhooks'
+  | 'require'
+  | 'enrolment'
+  | 'sources'
+  | 'timeline'
+  | 'bootstrap'
+  | 'administrators'
+  | 'impersonation'
+  | 'admission'
+  | 'server'
+  | 'exempt'
+  | 'accounts'
+  | 'escalation'
+  | 'kubelets'
+  | 'exec'
+  | 'certificates'
+  | 'placement'
+  | 'mutation'
+  | 'custom-kinds'
+  | 'cluster-scoped';
 
 /** One result of an examination. `unknown` means that the subject could not be examined. */
 export interface Diagnosis {
@@ -25,6 +45,8 @@ export interface Diagnosis {
   readonly message: string;
   /** What to do. Absent for `ok`. */
   readonly hint?: string;
+  /** A complete list that belongs to the message, or lines to paste. */
+  readonly details?: readonly string[];
 }
 
 /** Makes the results about one subject. */
@@ -34,6 +56,23 @@ export const about = (subject: Subject) => ({
   fail: (message: string, hint: string): Diagnosis => ({ subject, result: 'fail', message, hint }),
   unknown: (message: string, hint: string): Diagnosis => ({ subject, result: 'unknown', message, hint }),
 });
+
+/** Runs an examination. If the API server does not show its subject, the result is `unknown`. */
+export async function attempt(
+  subject: Subject,
+  examine: () => Promise<readonly Diagnosis[]>,
+): Promise<readonly Diagnosis[]> {
+  try {
+    return await examine();
+  } catch (error) {
+    if (!(error instanceof WebhookError)) throw error;
+    const hint =
+      error.code === 'CLUSTER_REFUSED'
+        ? 'run this as a user with the rights that docs/recovery.md lists'
+        : error.hint;
+    return [about(subject).unknown(error.message, hint ?? 'try again')];
+  }
+}
 
 const MOST_NAMES = 8;
 

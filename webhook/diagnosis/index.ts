@@ -6,12 +6,11 @@ import type { JudgeParts } from '../../engine/review/packed.ts';
 import { discoverKinds } from '../configuration/discovery.ts';
 import { configurationOf } from '../configuration/model.ts';
 import { scopeOf } from '../configuration/scope.ts';
-import { WebhookError } from '../error.ts';
 import { readLists } from '../registration/lists.ts';
 import { readConfiguration, type StoredConfiguration } from '../registration/stored.ts';
 import { casOf, exemptOf, registrationOf, rulesOf } from './configuration.ts';
 import { dependenciesOf, otherWebhooksOf, type PartName } from './dependencies.ts';
-import { about, type Diagnosis, type Subject } from './diagnosis.ts';
+import { attempt, type Diagnosis } from './diagnosis.ts';
 import { namespacesOf } from './namespaces.ts';
 import { type Api, allAt, labelsOf, nameOf, selects } from './objects.ts';
 import { probe } from './probe.ts';
@@ -27,6 +26,7 @@ import {
 } from './server.ts';
 
 export type { Diagnosis } from './diagnosis.ts';
+export { examineGuard } from './guard/index.ts';
 
 /** What to examine. */
 export interface Examination {
@@ -130,20 +130,4 @@ async function examineNeeds(api: Api, { url, own, judged, parts }: Needs): Promi
     return [databaseOf(namespace, judged)];
   });
   return [...database, ...(await attempt('dependencies', () => dependenciesOf(api, [...needed], judged)))];
-}
-
-async function attempt(
-  subject: Subject,
-  examine: () => Promise<readonly Diagnosis[]>,
-): Promise<readonly Diagnosis[]> {
-  try {
-    return await examine();
-  } catch (error) {
-    if (!(error instanceof WebhookError)) throw error;
-    const hint =
-      error.code === 'CLUSTER_REFUSED'
-        ? 'run this as a user with the rights that docs/recovery.md lists'
-        : error.hint;
-    return [about(subject).unknown(error.message, hint ?? 'try again')];
-  }
 }

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+// Examines whether a Project has everything that a protected environment needs.
+import { signersFor } from '../../attest/trust/index.ts';
+import { isProtected } from '../../engine/context/delivery.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import { trustOf } from '../../project/people/standing.ts';
+import type { Diagnosis } from '../../webhook/index.ts';
+
+const subject = 'require';
+
+/** Says nothing about environments that have neither `approvals` nor a required record. @throws {AttestError} TRUST_SHAPE */
+export const examineProtection = (project: Project): readonly Diagnosis[] =>
+  project.environments.flatMap((environment): readonly Diagnosis[] => {
+    const title = `environment ${JSON.stringify(environment.name)}`;
+    if (isProtected(environment)) return protectedOf(environment, title, project);
+    if (environment.approvals === undefined || environment.require !== undefined) return [];
+    const message = `${title} has approvals, but the webhook admits changes that nobody approved`;
+    const hint =
+      'set "require: [policy, record]" (docs/delivery.md), or "require: [policy]" if only pipelines check approvals';
+    return [{ subject, result: 'warn', message, hint }];
+  });
+
+function protectedOf(
+  { name, enforceRecord = 'deny' }: Environment,
+  title: string,
+  project: Project,
+): readonly Diagnosis[] {
+  const trust = trustOf(project);
+  const lacks = [
+    (project.recordSources ?? []).length === 0 && {
+      what: 'the Project has no recordSources',
+      hint: 'name a registry, a folder or a ledger under recordSources (docs/publish.md)',
+    },
+    signersFor(trust, { use: 'record', environment: name }).length === 0 && {
+      what: 'no key is trusted to sign its records',
+      hint: `add the key of the pipeline to trust.keys, with "uses: [record]" and "environments: [${name}]"`,
+    },
+    (project.trust?.logs ?? []).length === 0 && {
+      what: 'the Project trusts no ledger',
+      hint: 'add the output of countersign records trusted-root to trust.logs',
+    },
+  ].filter((one) => one !== false);
+  const isLenient = enforceRecord === 'warn' || enforceRecord === 'audit';
+  const result = isLenient ? 'warn' : 'fail';
+  const found = lacks.map(
+    ({ what, hint }): Diagnosis => ({
+      subject,
+      result,
+      message: `${title} can accept no record, because ${what}`,
+      hint,
+    }),
+  );
+  if (isLenient) {
+    const message = `${title} admits changes without a record, because it has "enforceRecord: ${enforceRecord}"`;
+    return [
+      ...found,
+      {
+        subject,
+        result,
+        message,
+        hint: 'remove that line once your pipeline publishes each change (docs/delivery.md)',
+      },
+    ];
+  }
+  return found.length > 0 ? found : [{ subject, result: 'ok', message: `${title} requires a record` }];
+}
