@@ -14,6 +14,7 @@ import { allowingAccepted } from './accepted_text.ts';
 import { ciNamed, writeJob } from './ci/index.ts';
 import { guess } from './guess/guess.ts';
 import { projectText } from './project_text.ts';
+import { protectedNames, recordNotes } from './record_text.ts';
 import { type Scope, scopeOf } from './scope.ts';
 import { createState } from './state.ts';
 import { filesMade, nextCommand } from './summary.ts';
@@ -82,12 +83,13 @@ async function createProject(
 ): Promise<Created> {
   const repository = await survey(directory, io, findInstallation());
   const guesses = guess(repository);
-  await createState(directory, io);
+  const state = await createState(directory, io);
   const version = newestVersion(findInstallation().policies, 'baseline');
-  write(project, adapt(projectText(guesses, version)), 0o644);
+  write(project, adapt(projectText(guesses, version, state)), 0o644);
   const scope = scopeOf(guesses);
   const command = nextCommand(directory, scope, repository.sightings.length === 0);
-  return { scope, lines: filesMade(directory, project), next: ['', `next: ${command}`] };
+  const lines = [...filesMade(directory, project), ...recordNotes(protectedNames(guesses), project)];
+  return { scope, lines, next: ['', `next: ${command}`] };
 }
 
 /** What a job checks for a Project that exists. */

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { oneLine } from '../escape/log.ts';
 import type { Guess } from './guess/guess.ts';
-import { STATE } from './state.ts';
+import { protectedNames, REQUIRE_LINES, trustLines } from './record_text.ts';
+import { type NewState, STATE } from './state.ts';
 
 /** The text of a new `countersign.yaml`, with a comment for each guess. */
-export const projectText = (guesses: readonly Guess[], packVersion: number): string =>
+export const projectText = (guesses: readonly Guess[], packVersion: number, state: NewState): string =>
   [
     '# yaml-language-server: $schema=https://countersign.dev/schemas/project/v1alpha1.json',
     '# countersign init guessed these settings. The comments say from what: correct what is wrong.',
@@ -18,6 +19,7 @@ export const projectText = (guesses: readonly Guess[], packVersion: number): str
     'unmapped: warn',
     'ledger:',
     `  directory: ${STATE}`,
+    ...trustLines(protectedNames(guesses), state),
     '',
   ].join('\n');
 
@@ -45,6 +47,7 @@ function environmentLines(guess: Guess, isClusterScoped: boolean, packVersion: n
           '    clusterScoped: true',
         ]
       : []),
+    ...(tier === 'production' ? REQUIRE_LINES : []),
     '    # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted',
     '    existing: warn',
     '    # before you switch the webhook on, let the rules only warn (also in check); countersign rollout shows what they would deny',

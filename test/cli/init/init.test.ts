@@ -12,6 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { examineProtection } from '../../../cli/doctor/protection.ts';
+import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
+import { findProject } from '../../../project/project.ts';
 import { countersign } from '../world.ts';
 
 let folder: string;
@@ -51,6 +54,10 @@ const OVERLAYS = `  # from overlays/production
     namespaces: [acme, api, redis]
     # and the objects without a namespace: ClusterRole, CustomResourceDefinition, …; the webhook judges those of the whole cluster
     clusterScoped: true
+    # the webhook requires that the rules pass, and that a signed record of countersign check lists the object
+    require: [policy, record]
+    # a change without a record only warns; remove this line once your pipeline publishes its records (see the end of this file)
+    enforceRecord: warn
     # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted
     existing: warn
     # before you switch the webhook on, let the rules only warn (also in check); countersign rollout shows what they would deny
@@ -104,6 +111,21 @@ describe('the Project of a new repository', () => {
     put('charts/api/values.yaml', 'image: registry.acme.example/api:2\n');
     put('redis.yaml', pod('redis:8', 'redis'));
     expect(await environments()).toBe(OVERLAYS);
+  });
+
+  it('can accept records once the comments at its end are removed', async () => {
+    await environments();
+    put(
+      'countersign.yaml',
+      read('countersign.yaml').replace(/^# recordSources:[\s\S]*/m, (lines) => lines.replaceAll(/^# /gm, '')),
+    );
+    const project = findProject(
+      join(folder, 'countersign.yaml'),
+      openYamlReader('engine/toolchain/built'),
+    )?.project;
+    expect(project && examineProtection(project).map(({ message }) => message)).toEqual([
+      'environment "production" admits changes without a record, because it has "enforceRecord: warn"',
+    ]);
   });
 
   it('ignores what cannot be read, and files that say nothing about deployments', async () => {

@@ -13,7 +13,7 @@ export interface DayProject {
   readonly write: (enforce: 'warn' | 'deny', exemptions?: readonly object[]) => void;
 }
 
-/** Runs `countersign init`. Of its Project, only what the comments ask for is changed: namespaces, registries and the mode. */
+/** Runs `countersign init`. Of its Project, only namespaces, registries, the mode and `require` are changed. */
 export async function initProject(directory: string): Promise<DayProject> {
   const cwd = join(directory, 'project');
   mkdirSync(cwd);
@@ -31,6 +31,9 @@ export async function initProject(directory: string): Promise<DayProject> {
   const project = parseDocument(readFileSync(file, 'utf8'));
   project.setIn(['environments', 0, 'namespaces'], ['default', 'early-*', 'late-*']);
   project.setIn(['environments', 0, 'packs', 0, 'parameters', 'images.registry', 'registries'], REGISTRIES);
+  // The day is about rules. Its charts are installed without records.
+  project.setIn(['environments', 0, 'require'], ['policy']);
+  project.deleteIn(['environments', 0, 'enforceRecord']);
   const write: DayProject['write'] = (enforce, exemptions) => {
     project.setIn(['environments', 0, 'enforce'], enforce);
     if (exemptions !== undefined) project.set('exemptions', exemptions);

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// The lines of a new Project about required records. Source and trust are comments: a key on one laptop must not count for production
+// until somebody decides so.
+import type { Guess } from './guess/guess.ts';
+import { type NewState, STATE } from './state.ts';
+
+/** The names of the environments that require a record. */
+export const protectedNames = (guesses: readonly Guess[]): readonly string[] =>
+  guesses.filter(({ tier }) => tier === 'production').map(({ name }) => name);
+
+/** The lines of a protected environment. */
+export const REQUIRE_LINES: readonly string[] = [
+  '    # the webhook requires that the rules pass, and that a signed record of countersign check lists the object',
+  '    require: [policy, record]',
+  '    # a change without a record only warns; remove this line once your pipeline publishes its records (see the end of this file)',
+  '    enforceRecord: warn',
+];
+
+/** The settings that let a server on this machine accept the records that are signed here. */
+export function trustLines(names: readonly string[], { publicKeyPem, log }: NewState): readonly string[] {
+  if (names.length === 0) return [];
+  return [
+    '# The webhook needs a source of records, and must trust their key and ledger. To try that on this machine, remove "# " from the',
+    `# lines below, and run: countersign check --record record.json --key ${STATE}/key.pem`,
+    '# For a cluster, name a registry (oci: HOST/PATH), and the key and ledger of your pipeline: docs/delivery.md',
+    '# recordSources:',
+    '#   - ledger: own',
+    '# trust:',
+    '#   keys:',
+    '#     - name: local',
+    '#       uses: [record]',
+    `#       environments: ${JSON.stringify(names)}`,
+    `#       publicKey: ${JSON.stringify(publicKeyPem)}`,
+    '#   logs:',
+    `#     - ${JSON.stringify(log)}`,
+  ];
+}
+
+/** What `init` says about required records. */
+export const recordNotes = (names: readonly string[], project: string): readonly string[] =>
+  names.length === 0
+    ? []
+    : [
+        `the webhook will warn of changes to ${names.join(', ')} that have no signed record; the end of ${project} says how to set that up`,
+      ];
