@@ -69,9 +69,14 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'import approvals from GitLab or GitHub',
     load: async () => (await import('./people/imports/approvals_import.ts')).approvalsImport,
   },
+  approvers: {
+    task: 'people',
+    summary: 'show who can approve in an environment, and how',
+    load: async () => (await import('./people/approvers.ts')).approvers,
+  },
   revoke: {
     task: 'people',
-    summary: 'revoke an approval, a waiver or a break-glass',
+    summary: 'revoke a signed statement or an approved change',
     load: async () => (await import('./people/revoke.ts')).revoke,
   },
   waive: {
@@ -93,6 +98,16 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     task: 'people',
     summary: 'list break-glass uses that need a review',
     load: async () => (await import('./people/break_glass.ts')).reviews,
+  },
+  rollback: {
+    task: 'people',
+    summary: 'allow the return to an earlier approved change',
+    load: async () => (await import('./people/orders/rollback.ts')).rollback,
+  },
+  reinstate: {
+    task: 'people',
+    summary: 'allow approved changes in a rebuilt cluster',
+    load: async () => (await import('./people/orders/reinstate.ts')).reinstate,
   },
   lock: {
     task: 'people',

@@ -7,6 +7,7 @@ import type { Args, Verb } from '../args.ts';
 import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { hintToPublish } from './orders/effect.ts';
 import {
   endOf,
   gatherAt,
@@ -88,6 +89,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   io.err(
     `warning: until ${until} denied changes go through in ${shown(name)}${quorum > 1 ? `, once ${quorum} people have signed for this incident` : ''}\nhint: each change is recorded; another person must review the break-glass within ${rule.reviewWithinHours ?? 72} hours of its end\n`,
   );
+  hintToPublish(file, context);
   return 0;
 }
 

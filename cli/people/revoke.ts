@@ -4,15 +4,18 @@ import { readSource } from '../../project/files/read.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { hintToPublish } from './orders/effect.ts';
+import { namesSet } from './orders/named.ts';
+import { revokeSet } from './orders/revoke_set.ts';
 import { readHolding, SIGNING_FLAGS, signAndWrite, signingContext, wanted } from './signing.ts';
 
 export const revoke: Verb = {
   name: 'revoke',
   summary:
-    'Revokes an approval, a waiver or a break-glass. The revocation is signed, so that a copy of the old statement cannot undo it.',
-  positionals: 'STATEMENT',
+    'Revokes a signed statement or an approved change. The revocation is signed, so that a copy of the old file cannot undo it.',
+  positionals: 'STATEMENT|BUNDLE|RECORD|sha256:…',
   details:
-    'Everybody who may sign such a statement in its environment may also revoke one. For the approval of a waiver, a lock or a break-glass,\nthat is everybody with a key for these. To open a lock, use countersign unlock instead.',
+    'Everybody who may sign such a statement in its environment may also revoke one. For the approval of a waiver, a lock or a break-glass,\nthat is everybody with a key for these. To open a lock, use countersign unlock instead.\nBUNDLE, RECORD and sha256:… name a set of objects. Its records and approvals then no longer count, and the webhook denies it.\nThis needs a key or login that is trusted for approval, break-glass or record in the environment.',
   flags: { reason: { value: 'TEXT', help: 'why it is revoked' }, ...SIGNING_FLAGS },
   run,
 };
@@ -25,7 +28,16 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       'countersign revoke FILE --reason TEXT --env NAME --key FILE',
     );
   const context = signingContext(args, io);
+  if (namesSet(path)) {
+    await revokeSet(path, context);
+    return 0;
+  }
   const target = await readHolding(path, context);
+  if (target.kind === 'set-revocation')
+    throw new UsageError(
+      'the revocation of a set cannot be revoked',
+      'have the objects approved and checked again',
+    );
   if (target.kind === 'revocation' || target.kind === 'release-lock')
     throw new UsageError(
       `a ${target.kind} cannot be revoked`,
@@ -50,5 +62,6 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     },
   );
   io.out(`${file}: ${signed.person} revokes the ${target.kind} of ${target.person}, sha256:${target.id}\n`);
+  hintToPublish(file, context);
   return 0;
 }

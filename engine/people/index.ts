@@ -4,9 +4,10 @@
 // their published schemas. `claimed` reads a file without verifying it, and `signed` verifies it. `gather` finds the statements that are in
 // force in an environment. These files load only if a Project has people. Every judgement uses `standing`, which works on plain values
 // with `waiver`, `approval`, `break_glass` and `lock`.
+export { type Signatory, type SigningQuestion, signatoriesOf } from './able.ts';
 export { type Approval, type ChangeOrigin, exclusionsOf, isApprovalRule, WORDS } from './approval.ts';
 export { brokenGlass, environmentDigest } from './break_glass.ts';
-export { usesOf } from './claimed.ts';
+export { OPERATING_USES, usesOf } from './claimed.ts';
 export { type Gathered, gather } from './gather.ts';
 export { authorsOf, type Imported, sourceOf } from './imported.ts';
 export { imageName, type LockEntry, lockFindings, type ReleaseLock } from './lock.ts';

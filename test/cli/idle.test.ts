@@ -263,7 +263,8 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'verify record': 'namespace trust manifests env cluster at project policy-digest format',
   audit:
     'all-roles env project namespaces kubeconfig context cluster without policy format all group fail-on',
-  doctor: 'project cluster kubeconfig context configuration no-cluster days format fail-on',
+  doctor:
+    'project cluster kubeconfig context configuration no-cluster days format fail-on bypasses expect metrics metrics-token-file',
   replay: 'from state policy instead format project trust partial',
   'inputs prune': 'project state dry-run',
   'report controls': 'framework env from trust policy format state project ledger',
@@ -282,6 +283,9 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'approvals import': 'run token commit role expires env key project into',
   revoke: 'reason env key project out',
   'break-glass': 'incident for reason env key project out',
+  approvers: 'env project format',
+  rollback: 'reason env key project out',
+  reinstate: 'for reason kubeconfig context state ledger trust from env key project out',
   reviews: 'env project state',
   lock: 'release image objects namespace env key project out',
   unlock: 'release role env key project out',

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+import { isProtected } from '../../engine/context/delivery.ts';
+import {
+  OPERATING_USES,
+  reinstateRules,
+  type Signatory,
+  type SigningQuestion,
+  signatoriesOf,
+} from '../../engine/people/index.ts';
+import { trustOf } from '../../project/people/standing.ts';
+import type { Args, Verb } from '../args.ts';
+import { jsonText } from '../escape/json.ts';
+import { oneLine } from '../escape/log.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { type SigningContext, signingContext } from './signing.ts';
+
+export const approvers: Verb = {
+  name: 'approvers',
+  summary:
+    'Shows who can approve, waive, break the glass, roll back and reinstate in an environment, and the commands to do so.',
+  positionals: '',
+  details:
+    'Reads only the Project. A person who has no valid key or login for an action is listed as unable to sign.',
+  flags: {
+    env: { value: 'NAME', help: 'the environment' },
+    project: { value: 'FILE', help: 'the Project (default countersign.yaml in this folder)' },
+    format: { value: 'text|json', help: 'how to print the list' },
+  },
+  run,
+};
+
+/** One thing that people can sign. */
+interface Duty {
+  readonly action: 'approve' | 'waive' | 'break-glass' | 'rollback' | 'reinstate';
+  readonly role?: string;
+  /** How many different people must sign. */
+  readonly count: number;
+  readonly people: readonly Signatory[];
+  /** The forge whose approvals count too. */
+  readonly forge?: string;
+  readonly commands: readonly string[];
+}
+
+const TITLES = {
+  approve: 'approve a change',
+  waive: 'approve a waiver that somebody else requested',
+  'break-glass': 'break the glass',
+  rollback: 'roll back to an earlier change, or revoke a change',
+  reinstate: 'reinstate changes in a rebuilt cluster',
+} as const satisfies Record<Duty['action'], string>;
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  if (args.positionals.length > 0)
+    throw new UsageError(
+      `unexpected argument ${JSON.stringify(args.positionals[0])}`,
+      'countersign approvers --env NAME',
+    );
+  const format = args.text('format') ?? 'text';
+  if (format !== 'text' && format !== 'json')
+    throw new UsageError(`--format ${JSON.stringify(format)} is not known`, 'use one of: text, json');
+  const context = signingContext(args, io);
+  const duties = dutiesOf(context);
+  const { name: environment, require = ['policy'] } = context.environment;
+  const report = { apiVersion: 'countersign.dev/v1alpha1', kind: 'Approvers', environment, require, duties };
+  io.out(format === 'json' ? `${jsonText(report, 2)}\n` : textOf(duties, context));
+  return 0;
+}
+
+function dutiesOf({ found: { project }, environment, io }: SigningContext): readonly Duty[] {
+  const { name, approvals = [], breakGlass } = environment;
+  const trust = trustOf(project);
+  const duty = (stated: Omit<Duty, 'people'>, who: Pick<SigningQuestion, 'from' | 'uses'>): Duty => {
+    const people = signatoriesOf(project, trust, { ...who, environment: name, now: io.now() });
+    const sign = `--env ${name} ${people.some(({ by }) => by.includes('login')) ? '--login browser' : '--key FILE'}`;
+    return {
+      ...stated,
+      people,
+      commands: stated.commands.map((command) => `countersign ${command} ${sign}`),
+    };
+  };
+  const [waive, glass] = [
+    'waive RULE --object ID --reason TEXT --ticket ID --expires 7d',
+    `break-glass --incident ID --for ${Math.min(2, breakGlass?.longestHours ?? 2)}h`,
+  ];
+  const ofSets = [
+    duty(
+      { action: 'rollback', count: 1, commands: ['rollback BUNDLE', 'revoke BUNDLE --reason TEXT'] },
+      { uses: OPERATING_USES },
+    ),
+    ...reinstateRules(environment).map(({ role, count, from }) =>
+      duty(
+        {
+          action: 'reinstate',
+          ...(environment.reinstate === undefined && { role }),
+          count,
+          commands: ['reinstate BUNDLE…'],
+        },
+        { from, uses: ['approval'] },
+      ),
+    ),
+  ];
+  return [
+    ...approvals.map(({ role, count, from, imported }) =>
+      duty(
+        {
+          action: 'approve',
+          role,
+          count,
+          ...(imported && { forge: imported.forge }),
+          commands: [`approve PATH… --role ${role}`],
+        },
+        { from, uses: ['approval'] },
+      ),
+    ),
+    ...(project.waivers === undefined
+      ? []
+      : [
+          duty(
+            { action: 'waive', count: 1, commands: [waive, 'approve WAIVER'] },
+            { from: project.waivers.from, uses: ['waiver'] },
+          ),
+        ]),
+    ...(breakGlass === undefined
+      ? []
+      : [
+          duty(
+            { action: 'break-glass', count: breakGlass.quorum ?? 1, commands: [glass] },
+            { from: breakGlass.from, uses: ['break-glass'] },
+          ),
+        ]),
+    ...(isProtected(environment) ? ofSets.filter(({ people }) => people.length > 0) : []),
+  ];
+}
+
+function textOf(duties: readonly Duty[], { environment }: SigningContext): string {
+  const { name, approvals = [] } = environment;
+  const needs =
+    approvals.length === 0
+      ? 'needs no approvals'
+      : 'needs approvals from people who neither requested nor wrote it';
+  const pipeline = [
+    'the webhook requires the record of an allowed check:',
+    `    countersign check PATH… --env ${name} --record record.json --bundle change`,
+    '    countersign publish change',
+  ];
+  const absent = (
+    ['waive', 'break-glass', ...(isProtected(environment) ? (['reinstate'] as const) : [])] as const
+  )
+    .filter((action) => !duties.some((one) => one.action === action))
+    .map((action) => `${TITLES[action]}: nobody`);
+  const lines = [
+    `a change in ${JSON.stringify(name)} ${needs}`,
+    ...(isProtected(environment) ? pipeline : []),
+    '',
+    ...duties.flatMap(linesOf),
+    ...absent,
+  ];
+  return `${lines.map(oneLine).join('\n')}\n`;
+}
+
+function linesOf({ action, role, count, people, forge, commands }: Duty): readonly string[] {
+  const able = people.filter(({ by }) => by.length > 0).map(({ name, by }) => `${name} (${by.join(' or ')})`);
+  const unable = people.filter(({ by }) => by.length === 0).map(({ name }) => name);
+  return [
+    `${TITLES[action]}${role === undefined ? '' : ` as ${JSON.stringify(role)}`}: ${count} of ${able.join(', ') || 'nobody'}`,
+    ...(unable.length === 0 ? [] : [`    no valid key or login for this: ${unable.join(', ')}`]),
+    ...(forge === undefined ? [] : [`    approvals in the forge ${JSON.stringify(forge)} count too`]),
+    ...commands.map((command) => `    ${command}`),
+  ];
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a statement about sets needs in order to have an effect in a cluster.
+import { isProtected } from '../../../engine/context/delivery.ts';
+import { oneLine } from '../../escape/log.ts';
+import { UsageError } from '../../exit.ts';
+import type { SigningContext } from '../signing.ts';
+
+/** @throws {UsageError} if the environment requires no record, because nothing reads the statement there */
+export function refuseUnprotected({ environment }: SigningContext, what: string): void {
+  if (isProtected(environment)) return;
+  throw new UsageError(
+    `environment ${JSON.stringify(environment.name)} requires no record, so ${what} has no effect there`,
+    'apply the objects as usual, or set "require: [policy, record]" for the environment',
+  );
+}
+
+/** Says how a signed file reaches the webhook. A file on the signer's machine changes nothing in a cluster. */
+export function hintToPublish(file: string, { found, environment, io }: SigningContext): void {
+  const [source] = found.project.recordSources ?? [];
+  if (!isProtected(environment) || source === undefined) return;
+  io.err(`hint: the webhook must read it: countersign publish ${oneLine(file)}\n`);
+}

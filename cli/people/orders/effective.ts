@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads from the webhook's ledger which sets were effective in the cluster that was lost.
+import { join } from 'node:path';
+import { type EffectiveSets, effectiveSets } from '../../../project/ledger/timeline.ts';
+import { oneLine } from '../../escape/log.ts';
+import { UsageError } from '../../exit.ts';
+import { withReader } from '../../ledger/reading.ts';
+import { trustOf } from '../../verify/record.ts';
+import type { SigningContext } from '../signing.ts';
+import type { NamedSet } from './named.ts';
+
+/**
+ * The sets that are effective in another cluster than the new one. Only entries by the keys of the webhook count.
+ * @throws {UsageError} if the ledger knows no such cluster, or several
+ */
+export async function effectiveIn(
+  { args, environment, io }: SigningContext,
+  newUid: string,
+): Promise<readonly NamedSet[]> {
+  const clusters = await withReader(args, ({ rows }, state) => {
+    const keys = trustOf(args.text('trust') ?? join(state, 'trust.json'), undefined).keys.map(
+      ({ der }) => der,
+    );
+    return effectiveSets(rows, { environment: environment.name, keys });
+  });
+  const from = args.text('from');
+  const known = clusters.filter(({ cluster, sets }) => sets.length > 0 && cluster.uid !== newUid);
+  const [lost, second] = known.filter((one) => from === undefined || idOf(one) === from);
+  if (lost !== undefined && second === undefined) {
+    io.err(
+      `note: these sets were effective in the cluster ${oneLine(idOf(lost))}, last changed at ${lost.latest}\n`,
+    );
+    return lost.sets.map(({ set, since }) => ({ digest: set, summary: `effective since ${since}` }));
+  }
+  const name = JSON.stringify(environment.name);
+  if (known.length === 0)
+    throw new UsageError(
+      `the ledger knows no effective set of ${name} in another cluster`,
+      "name the webhook's ledger with --state or --ledger and its trust file with --trust, or give the change bundles as arguments",
+    );
+  throw new UsageError(
+    from === undefined
+      ? `the ledger knows ${name} in several clusters`
+      : `the ledger knows no cluster ${JSON.stringify(from)} of ${name}`,
+    `choose with --from: ${known.map((one) => `${idOf(one)} (last changed at ${one.latest})`).join(', ')}`,
+  );
+}
+
+const idOf = ({ cluster }: EffectiveSets): string => cluster.uid ?? cluster.name ?? 'unnamed';

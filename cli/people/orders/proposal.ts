@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the sets, the cluster and the end of a reinstatement: from the arguments, from the ledger, or from an earlier signer's file.
+import { textAt } from '../../../attest/members.ts';
+import { REINSTATE_MOST_MS, type Signed } from '../../../engine/people/index.ts';
+import type { Args } from '../../args.ts';
+import { UsageError } from '../../exit.ts';
+import { endOf, readHolding, type SigningContext } from '../signing.ts';
+import { effectiveIn } from './effective.ts';
+import { approvedSetNamed, type NamedSet, namesSet } from './named.ts';
+
+/** What the signers of a reinstatement agree on. */
+export interface Proposal {
+  readonly sets: readonly NamedSet[];
+  readonly clusterUid: string;
+  readonly until: string;
+  readonly reason: string | undefined;
+  /** The statement that the proposal was copied from. */
+  readonly earlier?: Signed;
+}
+
+const LEDGER_FLAGS = ['state', 'ledger', 'trust', 'from'];
+
+/** @throws {UsageError} @throws {WebhookError} CLUSTER_* */
+export async function proposalOf(context: SigningContext): Promise<Proposal> {
+  const { args, io } = context;
+  const [first, more] = args.positionals;
+  if (first !== undefined && more === undefined && !namesSet(first)) return copyOf(first, context);
+  if (first !== undefined) refuseIdle(args, LEDGER_FLAGS, 'the arguments name the sets');
+  const until = endOf('for', args.text('for') ?? '1d', io.now());
+  if (Date.parse(until) - io.now().getTime() > REINSTATE_MOST_MS)
+    throw new UsageError('--for is longer than 7 days', 'sign again when the time is up');
+  const named = args.positionals.map((text) => approvedSetNamed(text, context));
+  const clusterUid = await clusterUidOf(context);
+  const all = first === undefined ? await effectiveIn(context, clusterUid) : named;
+  const sets = [...new Map(all.map((set) => [set.digest, set])).values()];
+  return { sets, clusterUid, until, reason: args.text('reason') };
+}
+
+async function copyOf(path: string, context: SigningContext): Promise<Proposal> {
+  const { args, io } = context;
+  refuseIdle(
+    args,
+    [...LEDGER_FLAGS, 'for', 'cluster-uid', 'kubeconfig', 'context'],
+    'the statement names sets, cluster and end',
+  );
+  const earlier = await readHolding(path, context);
+  if (earlier.kind !== 'reinstatement')
+    throw new UsageError(
+      `${JSON.stringify(path)} must be a reinstatement, but its kind is ${earlier.kind}`,
+      'name the file that the first signer made',
+    );
+  const { clusterUid, until, reason } = earlier.statement.predicate;
+  if (Date.parse(until) <= io.now().getTime())
+    throw new UsageError(
+      `${JSON.stringify(path)} ended at ${until}`,
+      'start again with the change bundles or the ledger',
+    );
+  const sets = earlier.statement.subject.map(({ digest }) => ({ digest: digest.sha256 }));
+  return { sets, clusterUid, until, reason: args.text('reason') ?? reason, earlier };
+}
+
+function refuseIdle(args: Args, flags: readonly string[], why: string): void {
+  const idle = flags.find((flag) => args.has(flag));
+  if (idle !== undefined) throw new UsageError(`--${idle} has no effect, because ${why}`, 'leave it out');
+}
+
+async function clusterUidOf(context: SigningContext): Promise<string> {
+  const uid = context.args.text('cluster-uid') ?? (await askCluster(context));
+  if (/^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid)) return uid;
+  throw new UsageError(
+    `${JSON.stringify(uid)} must be the uid of the namespace kube-system`,
+    "kubectl get namespace kube-system -o 'jsonpath={.metadata.uid}' prints it",
+  );
+}
+
+async function askCluster({ args, io }: SigningContext): Promise<string> {
+  const { openClusterApi, WebhookError } = await import('../../../webhook/index.ts');
+  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
+  let api: Awaited<ReturnType<typeof openClusterApi>> | undefined;
+  try {
+    api = await openClusterApi({
+      ...(kubeconfig === undefined ? {} : { kubeconfig }),
+      ...(context === undefined ? {} : { context }),
+      env: io.env,
+      isInteractive: io.inIsTerminal === true,
+      now: io.now,
+    });
+    return textAt((await api.ask({ path: '/api/v1/namespaces/kube-system' })).value, 'metadata', 'uid') ?? '';
+  } catch (cause) {
+    if (!(cause instanceof WebhookError)) throw cause;
+    const hint =
+      'use a kubeconfig that may get the namespace kube-system of the new cluster, or give its uid with --cluster-uid';
+    throw new WebhookError(cause.code, cause.message, { hint, cause });
+  } finally {
+    api?.close();
+  }
+}

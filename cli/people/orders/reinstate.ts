@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+import { isAmong } from '../../../engine/context/people.ts';
+import { lackingFor, reinstateRules, type Signed, signersOf } from '../../../engine/people/index.ts';
+import type { Args, Verb } from '../../args.ts';
+import { oneLine } from '../../escape/log.ts';
+import { type ExitCode, UsageError } from '../../exit.ts';
+import { POSTGRES_FLAG } from '../../flags/ledger.ts';
+import type { Io } from '../../io.ts';
+import {
+  gatherAt,
+  SIGNING_FLAGS,
+  type SigningContext,
+  shown,
+  signAndWrite,
+  signingContext,
+} from '../signing.ts';
+import { hintToPublish, refuseUnprotected } from './effect.ts';
+import { lineOf, subjectOf } from './named.ts';
+import { type Proposal, proposalOf } from './proposal.ts';
+
+export const reinstate: Verb = {
+  name: 'reinstate',
+  summary:
+    'Allows approved sets to be applied in a rebuilt cluster, or after the ledger was lost. A quorum of people must sign.',
+  positionals: '[BUNDLE…|RECORD…|sha256:…|STATEMENT]',
+  details: [
+    'Without arguments, the sets are those that the ledger knows as effective. STATEMENT is the file of an earlier signer: this command then',
+    'signs the same sets, cluster and end. Without --key or --login nothing is signed.',
+    'The quorum is reinstate of the environment, or else its approvals. countersign approvers shows who can sign.',
+  ].join('\n'),
+  flags: {
+    for: {
+      value: 'TIME',
+      help: 'how long the sets may take to be applied: 12h, 2d, or an end time (default 1d, at most 7d)',
+    },
+    reason: { value: 'TEXT', help: 'what was lost' },
+    'cluster-uid': {
+      value: 'UID',
+      excludes: ['kubeconfig', 'context'],
+      help: 'uid of the namespace kube-system in the new cluster (default: the cluster is asked)',
+    },
+    kubeconfig: { value: 'FILE', help: 'how the new cluster is reached (default as kubectl has it)' },
+    context: { value: 'NAME', help: 'context of the kubeconfig (default the current one)' },
+    state: { value: 'DIR', help: "folder of the webhook's ledger (default: the ledger of the Project)" },
+    ...POSTGRES_FLAG,
+    trust: {
+      value: 'FILE',
+      help: 'trust file with the key of the webhook (default trust.json in the state folder)',
+    },
+    from: { value: 'UID', help: 'the lost cluster, if the ledger knows several' },
+    ...SIGNING_FLAGS,
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const context = signingContext(args, io);
+  const { environment } = context;
+  refuseUnprotected(context, 'a reinstatement');
+  if (reinstateRules(environment).length === 0)
+    throw new UsageError(
+      `the Project allows nobody to reinstate sets in ${JSON.stringify(environment.name)}`,
+      'check and publish the changes again, or set reinstate: {from: […]} for the environment',
+    );
+  const proposal = await proposalOf(context);
+  const { sets, clusterUid, until } = proposal;
+  io.out(
+    `reinstate in ${shown(environment.name)}, in the cluster with the uid ${clusterUid}, until ${until}:\n${sets.map(lineOf).join('')}`,
+  );
+  noteEnrolment(clusterUid, context);
+  if (args.has('key') || args.has('login')) return sign(proposal, context);
+  io.err('note: nothing is signed without --key or --login\n');
+  return 0;
+}
+
+function noteEnrolment(uid: string, { found, environment, io }: SigningContext): void {
+  const enrolled = (found.project.clusters ?? []).filter(
+    ({ name }) => name === (environment.cluster ?? name),
+  );
+  if (enrolled.length > 0 && !enrolled.some((one) => one.uid === uid))
+    io.err(
+      'warning: clusters in the Project does not have this uid yet; countersign doctor prints the lines to paste\n',
+    );
+}
+
+async function sign(
+  { sets, clusterUid, until, reason, earlier }: Proposal,
+  context: SigningContext,
+): Promise<ExitCode> {
+  const { environment, found, io } = context;
+  const frame = { environment, people: found.project.people ?? [] };
+  const may = frame.people
+    .filter((one) => reinstateRules(environment).some(({ from }) => isAmong(one, from)))
+    .map(({ name }) => name);
+  const known = [...(await gatherAt(context)).signed, ...(earlier === undefined ? [] : [earlier])];
+  const time = io.now().toISOString();
+  const predicate = {
+    environment: environment.name,
+    clusterUid,
+    time,
+    until,
+    ...(reason === undefined ? {} : { reason }),
+  };
+  const { file, signed } = await signAndWrite(
+    { kind: 'reinstatement', subject: sets.map(subjectOf), predicate },
+    context,
+    ({ person }) => {
+      if (!may.includes(person))
+        throw new UsageError(
+          `${person} may not reinstate sets in ${JSON.stringify(environment.name)}`,
+          `these may: ${may.join(', ')}`,
+        );
+      if (person === earlier?.person)
+        throw new UsageError(`${person} has already signed it`, 'another person must sign it');
+    },
+  );
+  const signers = signersWith(signed, known);
+  const lacking = lackingFor(signers, frame).map(({ count, from }) => `${count} more of ${from.join(', ')}`);
+  const state = lacking.length === 0 ? 'the quorum is complete' : `${lacking.join(' and ')} must sign`;
+  io.out(`${file}: signed by ${signers.join(', ')}; ${state}\n`);
+  if (lacking.length > 0)
+    io.err(
+      `hint: the next person runs: countersign reinstate ${oneLine(file)} --env ${environment.name} --key FILE\n`,
+    );
+  hintToPublish(file, context);
+  return 0;
+}
+
+const signersWith = (own: Signed, known: readonly Signed[]): readonly string[] =>
+  own.kind === 'reinstatement'
+    ? [...new Set(signersOf(own, [...known, own]).map(({ person }) => person))].sort()
+    : [];

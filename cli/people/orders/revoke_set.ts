@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type SigningContext, shown, signAndWrite, wanted } from '../signing.ts';
+import { hintToPublish } from './effect.ts';
+import { lineOf, setNamed, subjectOf } from './named.ts';
+
+/** Revokes the set of a change bundle, a record or a digest. The record need not hold, because a revocation only restricts. */
+export async function revokeSet(text: string, context: SigningContext): Promise<void> {
+  const { args, environment, io } = context;
+  const set = setNamed(text, context);
+  const predicate = {
+    environment: environment.name,
+    reason: wanted(args, 'reason'),
+    time: io.now().toISOString(),
+    ...(set.record === undefined ? {} : { record: { sha256: set.record } }),
+  };
+  const { file, signed } = await signAndWrite(
+    { kind: 'set-revocation', subject: [subjectOf(set)], predicate },
+    context,
+  );
+  io.out(
+    `${file}: ${signed.person} revokes this set in ${shown(environment.name)}, with its records and approvals\n${lineOf(set)}`,
+  );
+  io.err('note: objects that already run are not removed; apply another approved change, or roll back\n');
+  hintToPublish(file, context);
+}

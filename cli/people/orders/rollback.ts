@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+import { durationMs } from '../../../engine/context/delivery.ts';
+import { startSeconds } from '../../../engine/context/project.ts';
+import type { Args, Verb } from '../../args.ts';
+import { type ExitCode, UsageError } from '../../exit.ts';
+import type { Io } from '../../io.ts';
+import { SIGNING_FLAGS, shown, signAndWrite, signingContext } from '../signing.ts';
+import { hintToPublish, refuseUnprotected } from './effect.ts';
+import { approvedSetNamed, lineOf, subjectOf } from './named.ts';
+
+export const rollback: Verb = {
+  name: 'rollback',
+  summary:
+    'Allows an environment to return to a set that was effective there before. One signature is enough.',
+  positionals: 'BUNDLE|RECORD|sha256:…',
+  details: [
+    'This command applies nothing. Publish the statement, then apply the old objects within startWithin of the environment. The set must have',
+    'ended within rollback.within, must still be in a record source, and must not be revoked.',
+    'The key or login must be trusted for approval, break-glass or record in the environment.',
+  ].join('\n'),
+  flags: {
+    reason: { value: 'TEXT', help: 'why the environment goes back' },
+    ...SIGNING_FLAGS,
+    key: { value: 'FILE|URI', help: 'private key of a person or of a pipeline, or URI of a key in a KMS' },
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const [text, more] = args.positionals;
+  if (text === undefined || more !== undefined)
+    throw new UsageError('exactly one set is required', 'countersign rollback BUNDLE --env NAME --key FILE');
+  const context = signingContext(args, io);
+  const { environment } = context;
+  refuseUnprotected(context, 'a rollback');
+  if (environment.rollback !== undefined && durationMs(environment.rollback.within) === 0)
+    throw new UsageError(
+      `environment ${JSON.stringify(environment.name)} allows no rollback`,
+      'have the old objects approved again, or raise rollback.within in the Project',
+    );
+  const set = approvedSetNamed(text, context);
+  const [now, reason] = [io.now(), args.text('reason')];
+  const until = new Date(now.getTime() + startSeconds(environment) * 1000).toISOString();
+  const predicate = {
+    environment: environment.name,
+    time: now.toISOString(),
+    until,
+    ...(reason === undefined ? {} : { reason }),
+  };
+  const { file, signed } = await signAndWrite(
+    { kind: 'rollback', subject: [subjectOf(set)], predicate },
+    context,
+  );
+  io.out(
+    `${file}: ${signed.person} allows ${shown(environment.name)} to return to this set, until ${until}\n${lineOf(set)}`,
+  );
+  hintToPublish(file, context);
+  return 0;
+}
