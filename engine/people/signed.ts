@@ -16,6 +16,8 @@ export interface StatementFile {
   readonly isOwn: boolean;
   /** For a file that is not signed with a key: the result of verifying its other proof. */
   readonly proof?: FileProof;
+  /** For a published statement that restricts: its signer when the server first verified it. It stays in force after that person has left. */
+  readonly verifiedAs?: Pick<Signed, 'person' | 'how'>;
 }
 
 /** The result of verifying a file that was signed with a login instead of a key of the Project. */
@@ -165,7 +167,9 @@ export function readSigned(file: StatementFile, frame: SignedFrame): Signed | Un
   const [use] = uses;
   if (use === undefined) return refused('it revokes a statement that cannot be revoked');
   const questions = uses.map((one, at) => ({ claimed, use: one, isMain: at === 0 }));
-  const signer = signerBy(questions, (question) => signerOf(file, question, frame));
+  const proved = signerBy(questions, (question) => signerOf(file, question, frame));
+  const earlier = HOLDING.has(kind) ? file.verifiedAs : undefined;
+  const signer = typeof proved === 'string' && earlier ? { ...earlier, statement: claimed.payload } : proved;
   if (typeof signer === 'string') return refused(signer);
   try {
     return signedOf(kind, signer.statement, { person: signer.person, how: signer.how, file: name });
