@@ -2,6 +2,7 @@
 // Reads from the webhook's ledger which sets were effective in the cluster that was lost.
 import { join } from 'node:path';
 import { type EffectiveSets, effectiveSets } from '../../../project/ledger/timeline.ts';
+import { trustOf as projectTrust } from '../../../project/people/standing.ts';
 import { oneLine } from '../../escape/log.ts';
 import { UsageError } from '../../exit.ts';
 import { withReader } from '../../ledger/reading.ts';
