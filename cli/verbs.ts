@@ -194,6 +194,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'check a sample or an evidence pack offline',
     load: async () => (await import('./report/verify.ts')).verifyReport,
   },
+  'verify delivery': {
+    task: 'records',
+    summary: 'check an applied status or a coverage gap offline',
+    load: async () => (await import('./verify/delivery.ts')).verifyDelivery,
+  },
   'verify lock': {
     task: 'records',
     summary: 'show the locks in force',

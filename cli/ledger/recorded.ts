@@ -6,6 +6,7 @@ import { withoutMark } from '../../attest/json.ts';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import { EngineError } from '../../engine/index.ts';
+import { DELIVERY_TYPES, setsIn } from '../../engine/record/delivery.ts';
 import type { FindList } from '../../engine/record/listing.ts';
 import { type DecisionPredicate, isDecisionType, readDecision } from '../../engine/record/predicate.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
@@ -15,6 +16,7 @@ import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
+import type { Delivered } from './delivered.ts';
 import { type Believed, bundleOf } from './ended.ts';
 
 /** One decision record. Its signature has not been verified. */
@@ -59,14 +61,16 @@ export function recordedIn(bundle: SigstoreBundle, lists: FindList): Recorded | 
   return decision === undefined ? undefined : { decision, statement, bundle, lists };
 }
 
-function decisionIn(statement: Uint8Array): DecisionPredicate | undefined {
-  let value: unknown;
+const decisionIn = (statement: Uint8Array): DecisionPredicate | undefined =>
+  isDecisionType(at(parsed(statement), 'predicateType')) ? readDecision(statement) : undefined;
+
+/** Undefined if the bytes are not JSON. */
+function parsed(statement: Uint8Array): unknown {
   try {
-    value = parseJson(Buffer.from(statement).toString('utf8'));
+    return parseJson(Buffer.from(statement).toString('utf8'));
   } catch {
     return undefined;
   }
-  return isDecisionType(at(value, 'predicateType')) ? readDecision(statement) : undefined;
 }
 
 /** The records that no other record revokes. */
@@ -89,11 +93,18 @@ const ROWS_AT_ONCE = 512;
  * `believed` holds the keys that the records are proved with; it is absent if nobody verifies them.
  * Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT, or {EngineError} RECORD_SHAPE
  */
-export async function recordedBetween(
+export const recordedBetween = async (
+  place: LedgerPlace,
+  span: Span,
+  believed?: Believed,
+): Promise<readonly Recorded[]> => (await statedBetween(place, span, believed)).records;
+
+/** The decisions of a period, the `applied/v1` statements about their sets, and all coverage gaps. Rejects as `recordedBetween` does */
+export async function statedBetween(
   place: LedgerPlace,
   { from, to }: Span,
   believed?: Believed,
-): Promise<readonly Recorded[]> {
+): Promise<{ readonly records: readonly Recorded[]; readonly delivered: readonly Delivered[] }> {
   const rows = await openRows(place);
   const lists = listsIn(place.state);
   try {
@@ -104,9 +115,14 @@ export async function recordedBetween(
     if (size < signed) throw lost(`it has ${size} entries, and its newest checkpoint covers ${signed}`);
     const removedBy = await reader.removedBy();
     const found: Recorded[] = [];
+    const others: { readonly row: Row; readonly statement: unknown }[] = [];
     for (let first = 0; first < size; first += ROWS_AT_ONCE)
       for (const row of await wholeStretch(rows, [first, Math.min(size, first + ROWS_AT_ONCE)], removedBy)) {
-        const decision = decisionIn(row.payload);
+        const statement = parsed(row.payload);
+        const type = at(statement, 'predicateType');
+        if (type === DELIVERY_TYPES.applied || type === DELIVERY_TYPES['coverage-gap'])
+          others.push({ row, statement });
+        const decision = isDecisionType(type) ? readDecision(row.payload) : undefined;
         const time = Date.parse(decision?.time ?? '');
         if (decision === undefined || !(time >= from.getTime() && time < to.getTime())) continue;
         // A proof is made only for records within the period.
@@ -117,7 +133,12 @@ export async function recordedBetween(
           lists,
         });
       }
-    return found;
+    const sets = new Set(found.map(({ decision }) => decision.set.digest.sha256));
+    const delivered: Delivered[] = [];
+    for (const { row, statement } of others)
+      if (setsIn(statement).every((set) => sets.has(set)))
+        delivered.push({ index: row.number, statement, bundle: await bundleOf(reader, row, believed) });
+    return { records: found, delivered };
   } finally {
     await rows.close();
   }

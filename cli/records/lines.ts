@@ -64,7 +64,7 @@ function table(lines: readonly Line[]): string {
       line.verdict ?? kindOf(line),
       line.environment ?? '-',
       line.actor ?? '-',
-      line.rules.join(' '),
+      line.outcome ?? line.rules.join(' '),
     ].map(oneLine),
   );
   const widths = [0, 1, 2, 3, 4].map((at) => Math.max(0, ...rows.map((row) => row[at]?.length ?? 0)));

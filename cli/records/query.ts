@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Query, Term } from '../../attest/index.ts';
+import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
 import type { Args, Flags } from '../args.ts';
 import { UsageError } from '../exit.ts';
 
@@ -14,7 +15,11 @@ export const QUERY_FLAGS: Flags = {
   actor: { value: 'NAME', multiple: true, help: 'who requested or approved the change' },
   rule: { value: 'CODE', multiple: true, help: 'rule that has a finding in the record' },
   verdict: { value: 'allow|deny|error', multiple: true, help: 'verdict of the decision' },
-  type: { value: 'URI', multiple: true, help: 'predicate type of the statement' },
+  type: {
+    value: 'URI',
+    multiple: true,
+    help: 'predicate type of the statement, or applied, delivery-event or coverage-gap',
+  },
   from: { value: 'TIME', help: 'only records since this day or RFC 3339 time' },
   to: { value: 'TIME', help: 'only records up to this day (to its end, UTC) or time' },
 };
@@ -42,13 +47,17 @@ export function queryOf(args: Args): Omit<Query, 'limit' | 'before'> {
       'use a whole name, or production/* for all below production',
     );
   const terms = Object.entries(TERMS).flatMap(([flag, name]): (readonly Term[])[] => {
-    const values = args
-      .list(flag)
-      .map((value) => (flag === 'artefact' ? value.replace(/^sha256:/, '') : value));
+    const values = args.list(flag).map((value) => termValue(flag, value));
     return values.length === 0 ? [] : [values.map((value) => ({ name, value }))];
   });
   const [from, to] = [timeOf(args, 'from', 'T00:00:00.000Z'), timeOf(args, 'to', 'T23:59:59.999Z')];
   return { terms, ...(from === undefined ? {} : { from }), ...(to === undefined ? {} : { to }) };
+}
+
+function termValue(flag: string, text: string): string {
+  if (flag === 'artefact') return text.replace(/^sha256:/, '');
+  const short = flag === 'type' ? Object.entries(DELIVERY_TYPES).find(([name]) => name === text) : undefined;
+  return short?.[1] ?? text;
 }
 
 const DAY = /^\d{4}-\d{2}-\d{2}$/;

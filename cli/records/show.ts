@@ -20,6 +20,7 @@ import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';
 import { withReader } from '../ledger/reading.ts';
+import { appliedLines } from './applied.ts';
 import { nameOf, rowNamed } from './named.ts';
 
 export const recordsShow: Verb = {
@@ -46,14 +47,15 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `unknown format ${JSON.stringify(format)}`,
       'formats are text, json, statement, set',
     );
-  const { row, bundle, lists } = await withReader(args, async (reader, state) => {
+  const { row, bundle, lists, applied } = await withReader(args, async (reader, state) => {
     const found = await rowNamed(name, { reader, state, io });
-    return { row: found, bundle: await reader.bundle(found), lists: listsIn(state) };
+    const applied = format === 'text' ? await appliedLines(found, { reader, state, io }) : [];
+    return { row: found, bundle: await reader.bundle(found), lists: listsIn(state), applied };
   });
   if (format === 'json') io.out(`${jsonText(bundle)}\n`);
   else if (format === 'statement') io.out(`${Buffer.from(row.payload).toString('utf8')}\n`);
   else if (format === 'set') io.out(listingOf(decisionIn(row, name).set, lists));
-  else io.out(textOf(row, bundle.verificationMaterial.publicKey.hint));
+  else io.out(textOf(row, bundle.verificationMaterial.publicKey.hint, applied));
   return 0;
 }
 
@@ -74,12 +76,13 @@ function detailsOf({ payload }: Row): readonly (readonly [string, string])[] {
   return [['objects', `${count(decided.set)}${where}`], ...relationsOf(decided)];
 }
 
-function textOf(row: Row, keyId: string): string {
+function textOf(row: Row, keyId: string, applied: readonly string[]): string {
   const { rules, ...summary } = summaryOf(row.payload);
   const lines = [
     ['index', String(row.number)],
     ...Object.entries(summary),
     ...detailsOf(row),
+    ...applied.map((text) => ['applied', text]),
     ...rules.map((rule) => ['failed', rule]),
     ['key id', keyId],
   ].map(([name = '', value = '']) => `${name.padEnd(14)} ${oneLine(value)}`);

@@ -15,14 +15,16 @@ import { markdownCode as code, markdownTable, markdownText } from '../escape/mar
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';
+import { appliedOf, type Delivered, type ShownGap } from '../ledger/delivered.ts';
 import type { Given } from '../ledger/given.ts';
 import { flagsOf } from '../ledger/held.ts';
 import { type Recorded, type Span, spanOf, withoutRevoked } from '../ledger/recorded.ts';
-import { ASSESS_FLAGS, type AssessedProject, assessProject, noRecords } from './controls/assess.ts';
+import { ASSESS_FLAGS, assessProject, noRecords } from './controls/assess.ts';
 import { controlsCsv } from './controls/csv.ts';
 import { type Framework, readFramework } from './controls/framework.ts';
 import { type ControlEvidence, evidenceFor, listed } from './controls/listed.ts';
 import { oneProject } from './controls/projects.ts';
+import { deliveryFiles, deliveryPath, gapLines, provedText } from './delivery.ts';
 import { keyFileOf, PACK_LIMITS, recordFiles, trustFiles } from './proofs.ts';
 import { SEAL_FLAGS, sealed } from './sealed.ts';
 import { unsignedLines, waivedLine } from './waived.ts';
@@ -56,20 +58,24 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const framework = readFramework(asked, installation.policies, reader);
   const project = oneProject(args, reader);
   const assessed = await assessProject({ args, io, installation, reader, framework, span, ...project });
-  const { given, records, failing, environments } = assessed;
+  const { given, records, failing, environments, delivered, gaps } = assessed;
   const [first] = records;
   if (first === undefined) throw noRecords();
   for (const problem of assessed.problems) io.err(warningOf(problem));
   const evidence = evidenceFor(assessed.controls, records, assessed.rules.actsAtAdmission);
   const assessment = { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
   const example = { decision: first.decision, key: keyFileOf(first, given) };
-  const page = packPage({ assessment, decisions: statesOf(assessed), isSigned: args.has('key'), example });
+  const applied = new Map(records.map((record) => [record, appliedOf(record.decision, delivered)]));
+  const stated = [...[...applied.values()].flat(), ...gaps.flatMap(({ statements }) => statements)];
+  const pack = { framework, span, evidence, records, failing, applied, gaps, given };
+  const page = packPage({ assessment, decisions: statesOf(pack), isSigned: args.has('key'), example });
   const files = [
     { path: 'index.html', text: page },
     { path: 'controls.csv', text: controlsCsv(assessment) },
-    { path: 'index.json', text: indexText({ framework, span, evidence, records, failing }) },
-    { path: 'report.md', text: reportText({ framework, span, evidence, records, failing, given }) },
+    { path: 'index.json', text: indexText(pack) },
+    { path: 'report.md', text: reportText(pack) },
     ...records.flatMap((record) => recordFiles(join('records', record.decision.id), record)),
+    ...deliveryFiles(stated),
     ...trustFiles(given),
   ];
   const whole = await sealed(files, project.place, { args, io });
@@ -77,17 +83,22 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   writeAnswer(out, writeArchive(archived, out, PACK_LIMITS));
   io.out(`${oneLine(out)}: ${counted(records, 'record')} for ${counted(evidence, 'control')}\n`);
   for (const { decision } of failing) io.err(`no  ${decision.id} does not hold\n`);
+  for (const { text } of gaps) io.err(`warning: coverage gap: ${oneLine(text)}\n`);
   return failing.length > 0 ? 1 : 0;
 }
 
 const counted = (of: readonly unknown[], noun: string): string =>
   `${of.length} ${noun}${of.length === 1 ? '' : 's'}`;
 
-function statesOf({ records, failing }: AssessedProject): readonly PackedDecision[] {
+function statesOf({ records, failing, applied, given }: Pack): readonly PackedDecision[] {
   const [invalid, standing] = [new Set(failing), new Set(withoutRevoked(records, records))];
   return records.map((record) => {
     const state = standing.has(record) ? 'valid' : 'revoked';
-    return { decision: record.decision, state: invalid.has(record) ? 'invalid' : state };
+    return {
+      decision: record.decision,
+      state: invalid.has(record) ? 'invalid' : state,
+      applied: (applied.get(record) ?? []).map((one) => provedText(one, given)),
+    };
   });
 }
 
@@ -103,9 +114,21 @@ interface Pack {
   readonly evidence: readonly ControlEvidence[];
   readonly records: readonly Recorded[];
   readonly failing: readonly Recorded[];
+  /** For each decision, what the webhook of each cluster last stated about its set. */
+  readonly applied: ReadonlyMap<Recorded, readonly Delivered[]>;
+  readonly gaps: readonly ShownGap[];
+  readonly given: Given;
 }
 
-function indexText({ framework, span, evidence, records, failing }: Pack): string {
+function indexText({ framework, span, evidence, records, failing, applied, gaps, given }: Pack): string {
+  const statuses = [...applied].flatMap(([{ decision }, some]) =>
+    some.map((one) => ({ decision: decision.id, status: provedText(one, given), file: deliveryPath(one) })),
+  );
+  const coverageGaps = gaps.map(({ text, environments, statements }) => ({
+    environments,
+    gap: text,
+    files: statements.map(deliveryPath),
+  }));
   const index = {
     apiVersion: 'countersign.dev/v1alpha1',
     kind: 'EvidencePack',
@@ -115,18 +138,13 @@ function indexText({ framework, span, evidence, records, failing }: Pack): strin
     controls: evidence,
     decisions: records.map(listed),
     failing: failing.map(({ decision }) => decision.id),
+    ...(statuses.length > 0 && { applied: statuses }),
+    ...(coverageGaps.length > 0 && { coverageGaps }),
   };
   return `${jsonText(index, 2)}\n`;
 }
 
-function reportText({
-  framework,
-  span,
-  evidence,
-  records,
-  failing,
-  given,
-}: Pack & { readonly given: Given }): string {
+function reportText({ framework, span, evidence, records, failing, gaps, given }: Pack): string {
   const standing = withoutRevoked(records, records);
   const verdicts = (verdict: string): number =>
     standing.filter(({ decision }) => decision.verdict === verdict).length;
@@ -139,6 +157,7 @@ function reportText({
     waivedLine(records),
     ...unsignedLines(records),
     ...failing.map(({ decision }) => `\n**The record of ${decision.id} does not hold.**`),
+    ...gapLines(gaps),
     ...evidence.flatMap(({ id, title, rules }) => [
       '',
       `## ${markdownText(id)}: ${markdownText(title)}`,

@@ -39,6 +39,8 @@ export function admittedAfter(
 /** What a page contains besides its record. */
 export interface Verifying {
   readonly admitted: ReadonlyMap<string, Admitted>;
+  /** For each cluster, what its webhook last stated about the set. */
+  readonly applied?: readonly string[];
   /** The file of the public key that verifies the record. */
   readonly key: string;
   /** Further flags of the command that verifies the record, each with a space before it. */
@@ -49,7 +51,7 @@ export interface Verifying {
 export function pageOf(
   record: Recorded,
   checks: readonly Check[],
-  { admitted, key, flags }: Verifying,
+  { admitted, applied = [], key, flags }: Verifying,
 ): string {
   const { decision } = record;
   const { environment = '' } = decision.scope;
@@ -60,6 +62,10 @@ export function pageOf(
     `- decided: ${decision.time}, ${decision.verdict} by ${decision.basis}, entry ${indexOf(record)} of the ledger`,
     `- requested by: ${requesterOf(decision)}`,
     ...approvalLines(decision),
+    ...applied.map((text) => `- applied: ${code(text)}`),
+    ...(decision.approval === undefined
+      ? []
+      : [`- approved by the record sha256:${decision.approval.sha256}`]),
     ...(decision.change === undefined
       ? []
       : [

@@ -13,10 +13,12 @@ import { markdownCode as code, markdownTable } from '../escape/markdown.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';
+import { appliedOf, gapsWithin, type ShownGap } from '../ledger/delivered.ts';
 import { givenBy } from '../ledger/given.ts';
 import { checksOf, flagsOf } from '../ledger/held.ts';
 import { ledgerPlace } from '../ledger/place.ts';
-import { type Recorded, recordedBetween, type Span, spanOf, withoutRevoked } from '../ledger/recorded.ts';
+import { type Recorded, type Span, spanOf, statedBetween, withoutRevoked } from '../ledger/recorded.ts';
+import { deliveryFiles, gapLines, provedText } from './delivery.ts';
 import { admittedAfter, pageOf } from './page.ts';
 import { draw, isMeant, type Reconciled, reconcile } from './population.ts';
 import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
@@ -72,7 +74,10 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const given = givenBy(args, { found, state: place.state, now: io.now() });
   // Changes that were decided in the period may have been admitted after it.
   const untilNow = { from: asked.span.from, to: new Date(io.now().getTime() + 1) };
-  const all = await recordedBetween(place, untilNow, given);
+  const { records: all, delivered } = await statedBetween(place, untilNow, given);
+  const gaps = gapsWithin(delivered, asked.span, given).filter(({ environments }) =>
+    environments.some((name) => isMeant(asked.pattern, name)),
+  );
   const within = all.filter(
     ({ decision }) =>
       // An audit judges what already runs, so its decisions are not changes.
@@ -91,11 +96,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const drawn = draw(population, asked.count, asked.seed).map((record) => ({
     record,
     checks: checksOf(record, given),
+    applied: appliedOf(record.decision, delivered),
   }));
-  const files = drawn.flatMap(({ record, checks }) => {
+  const files = drawn.flatMap(({ record, checks, applied }) => {
     const folder = join('changes', record.decision.id);
     const page = pageOf(record, checks, {
       admitted: admittedAfter(record, all),
+      applied: applied.map((one) => provedText(one, given)),
       key: keyFileOf(record, given),
       flags: flagsOf(record, given),
     });
@@ -111,10 +118,15 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     drawn: drawn.map(({ record }) => record),
     failing,
     reconciled,
+    gaps,
   });
-  const whole = [{ path: 'index.md', text: index }, ...files, ...trustFiles(given)];
+  const stated = [
+    ...drawn.flatMap(({ applied }) => applied),
+    ...gaps.flatMap(({ statements }) => statements),
+  ];
+  const whole = [{ path: 'index.md', text: index }, ...files, ...deliveryFiles(stated), ...trustFiles(given)];
   writeAll(asked.out, await sealed(whole, place, { args, io }));
-  return tell({ asked, population, drawn: drawn.length, failing, reconciled }, io);
+  return tell({ asked, population, drawn: drawn.length, failing, reconciled, gaps }, io);
 }
 
 function askedBy(args: Args, io: Io): SampleRequest {
@@ -142,9 +154,10 @@ interface Summary {
   readonly drawn: readonly Recorded[];
   readonly failing: readonly Recorded[];
   readonly reconciled: Reconciled | undefined;
+  readonly gaps: readonly ShownGap[];
 }
 
-function indexPage({ asked, within, population, drawn, failing, reconciled }: Summary): string {
+function indexPage({ asked, within, population, drawn, failing, reconciled, gaps }: Summary): string {
   const { pattern, span, seed, count } = asked;
   const bad = new Set(failing);
   return `${[
@@ -164,6 +177,7 @@ function indexPage({ asked, within, population, drawn, failing, reconciled }: Su
         return [`[${id}](changes/${id}/page.md)`, time, code(scope.environment ?? ''), proof];
       }),
     ),
+    ...gapLines(gaps),
     '',
     '## The population and the list of changes',
     '',
@@ -201,6 +215,7 @@ function tell(
     drawn,
     failing,
     reconciled,
+    gaps,
   }: Omit<Summary, 'within' | 'drawn'> & { readonly drawn: number },
   io: Io,
 ): ExitCode {
@@ -210,6 +225,7 @@ function tell(
       : reconciled.unrecorded.length + reconciled.incomparable.length + reconciled.unlisted.length;
   io.out(`${oneLine(join(asked.out, 'index.md'))}: ${drawn} of ${population.length} changes\n`);
   for (const { decision } of failing) io.err(`no  ${decision.id} does not hold: see its page\n`);
+  for (const { text } of gaps) io.err(`warning: coverage gap: ${oneLine(text)}\n`);
   if (differences > 0) io.err(`no  the population and the list differ ${differences} times: see the index\n`);
   return failing.length + differences > 0 ? 1 : 0;
 }

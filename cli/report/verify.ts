@@ -16,6 +16,7 @@ import type { Believed } from '../ledger/ended.ts';
 import { faultOf } from '../ledger/held.ts';
 import { type Recorded, recordedFrom } from '../ledger/recorded.ts';
 import { withProgress } from '../output/progress.ts';
+import { deliveryFileFault, isDeliveryPath } from './delivery.ts';
 import { PACK_LIMITS } from './proofs.ts';
 import { REPORT_PREDICATE_TYPE, SUMS, SUMS_BUNDLE } from './sealed.ts';
 
@@ -59,6 +60,10 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const isUnsigned = args.has('unsigned') && !listings.has(SUMS_BUNDLE);
   const faults = [
     ...wholeFaults(files),
+    ...files.flatMap(({ path: name, bytes }) => {
+      const fault = isDeliveryPath(name) ? deliveryFileFault(bytes, believed) : undefined;
+      return fault === undefined ? [] : [`${name} does not hold: ${fault}`];
+    }),
     ...(isUnsigned ? [] : signatureFaults(files, believed, environmentsOf(records))),
     ...(await withProgress(io, 'verifying', async (onProgress) =>
       records.flatMap((record, at) => {

@@ -204,7 +204,7 @@ function wantedBy(args: Args, io: Io, project: Project | undefined): Wanted {
 }
 
 /** Parses an RFC 3339 time in UTC. @throws {UsageError} */
-function timeOf(text: string | undefined): Date | undefined {
+export function timeOf(text: string | undefined): Date | undefined {
   if (text === undefined) return undefined;
   const time = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,3})?Z$/.test(text) ? new Date(text) : undefined;
   // Node reads 30 February as a day in March.
@@ -255,7 +255,7 @@ function conclusionOf(checks: readonly Check[], decided: DecisionPredicate | und
   return 'not verified as an allow';
 }
 
-function textOf(file: string, checks: readonly Check[], conclusion: string): string {
+export function textOf(file: string, checks: readonly Check[], conclusion: string): string {
   const lines = checks.map(
     (check) => `${check.holds ? 'ok' : 'no'}  ${check.name}: ${oneLine(check.detail)}`,
   );

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Recognises the statements that a webhook writes besides its decisions.
-import { listAt, textAt } from '../../attest/members.ts';
+// Recognises the statements that a webhook writes besides its decisions. Readers of a ledger get them unverified, so any shape is accepted.
+import { at, listAt, textAt } from '../../attest/members.ts';
 
 export const DELIVERY_TYPES = {
   applied: 'https://countersign.dev/attestation/applied/v1',
-  event: 'https://countersign.dev/attestation/delivery-event/v1',
-  gap: 'https://countersign.dev/attestation/coverage-gap/v1',
+  'delivery-event': 'https://countersign.dev/attestation/delivery-event/v1',
+  'coverage-gap': 'https://countersign.dev/attestation/coverage-gap/v1',
 } as const;
 
 const TYPES: readonly unknown[] = Object.values(DELIVERY_TYPES);
@@ -20,3 +20,13 @@ export const setsIn = (statement: unknown): readonly string[] =>
       .map((subject) => textAt(subject, 'digest', 'sha256')),
     ...listAt(statement, 'predicate', 'events').map((event) => textAt(event, 'set')),
   ].filter((digest) => digest !== undefined);
+
+/** The environments that such a statement is about. */
+export const environmentsIn = (statement: unknown): readonly string[] =>
+  [at(statement, 'predicate', 'environment'), ...listAt(statement, 'predicate', 'environments')].flatMap(
+    (one) => textAt(one) ?? [],
+  );
+
+/** The name of the cluster of an `applied/v1` or a `delivery-event/v1`, or else its uid. */
+export const clusterIn = (statement: unknown): string | undefined =>
+  textAt(statement, 'predicate', 'cluster', 'name') ?? textAt(statement, 'predicate', 'cluster', 'uid');

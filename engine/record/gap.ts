@@ -41,7 +41,7 @@ export function gapStatement(gap: Gap): string {
   const statement = {
     _type: 'https://in-toto.io/Statement/v1',
     subject,
-    predicateType: DELIVERY_TYPES.gap,
+    predicateType: DELIVERY_TYPES['coverage-gap'],
     predicate: gap,
   };
   return canonicalText(parseJson(JSON.stringify(statement)));
@@ -77,6 +77,42 @@ export function gapOf(predicate: unknown): Gap | undefined {
 /** One sentence about a gap. */
 export const gapText = ({ cause, from, to, records }: Gap): string =>
   `${GAP_CAUSES[cause]}${records === undefined ? '' : ` (${records})`} ${to === undefined ? `since ${from}` : `between ${from} and ${to}`}`;
+
+/** A gap with the statements that report it. */
+export interface Reported<T> {
+  readonly gap: Gap;
+  readonly sources: readonly T[];
+}
+
+/** Joins the statements about one gap of a configuration: each replica writes one at its end, and one before if it lasts. Oldest first. */
+export function joinGaps<T>(all: readonly Reported<T>[]): readonly Reported<T>[] {
+  const joined: Reported<T>[] = [];
+  // A statement with an end comes before those without, which it ends.
+  const ordered = all.toSorted(
+    ({ gap: a }, { gap: b }) =>
+      Number(a.to === undefined) - Number(b.to === undefined) || Date.parse(a.from) - Date.parse(b.from),
+  );
+  for (const next of ordered) {
+    const index = joined.findIndex(({ gap }) => isSameGap(gap, next.gap));
+    const first = joined[index];
+    if (first === undefined) joined.push(next);
+    else joined[index] = { gap: unionOf(first.gap, next.gap), sources: [...first.sources, ...next.sources] };
+  }
+  return joined.sort((a, b) => Date.parse(a.gap.from) - Date.parse(b.gap.from));
+}
+
+const isSameGap = (first: Gap, next: Gap): boolean =>
+  first.configuration !== undefined &&
+  first.configuration === next.configuration &&
+  first.cluster === next.cluster &&
+  (first.to === undefined || (next.from < first.to && first.from <= (next.to ?? next.time)));
+
+function unionOf(first: Gap, next: Gap): Gap {
+  const [from = first.from] = [first.from, next.from].sort();
+  const to = first.to !== undefined && next.to !== undefined && next.to > first.to ? { to: next.to } : {};
+  const environments = [...new Set([...first.environments, ...next.environments])];
+  return { ...first, cause: worseOf(first.cause, next.cause), from, ...to, environments };
+}
 
 /** From the mildest to the worst. */
 const RANKS: readonly GapCause[] = ['records-lost', 'altered', 'failures-ignored', 'off', 'missing'];

@@ -3,8 +3,9 @@
 import type { Term, Terms } from '../../attest/index.ts';
 import { at, listAt } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
-import { isAboutDelivery, setsIn } from './delivery.ts';
+import { environmentsIn, isAboutDelivery, setsIn } from './delivery.ts';
 import { LARGE_PREDICATE_TYPE } from './listing.ts';
+import { outcomeOf } from './outcome.ts';
 
 /** The version of the terms that `termsOf` derives. Change it whenever the terms change, so that all indexes are rebuilt. */
 export const TERMS_VERSION = '4';
@@ -21,6 +22,8 @@ export interface Summary {
   readonly actor?: string;
   /** SHA-256 of the first subject, hex. */
   readonly subject?: string;
+  /** What a statement about delivery reports, in words. */
+  readonly outcome?: string;
   /** Rules with a finding that failed or was an error, each once. */
   readonly rules: readonly string[];
 }
@@ -55,12 +58,17 @@ function summarise(statement: unknown): Summary {
     predicateType: text(at(statement, 'predicateType')) ?? '',
     ...of('phase', 'phase'),
     ...of('verdict', 'verdict'),
-    ...(isAboutDelivery(at(statement, 'predicateType')) ? of('environment', 'environment') : {}),
     ...of('environment', 'scope', 'environment'),
+    ...(isAboutDelivery(at(statement, 'predicateType')) ? aboutDelivery(statement) : {}),
     ...of('actor', 'requester', 'id'),
     ...(subject === undefined ? {} : { subject }),
     rules: failedRules(predicate),
   };
+}
+
+function aboutDelivery(statement: unknown): Pick<Summary, 'environment' | 'outcome'> {
+  const [environment, outcome] = [environmentsIn(statement).join(' '), outcomeOf(statement)];
+  return { ...(environment === '' ? {} : { environment }), ...(outcome === undefined ? {} : { outcome }) };
 }
 
 function failedRules(predicate: unknown): readonly string[] {
@@ -92,7 +100,7 @@ export function termsOf(payload: Uint8Array): Terms {
   const { id, time, predicateType, phase, verdict, environment, actor } = summarise(statement);
   const milliseconds = Date.parse(time ?? '');
   const isDelivery = isAboutDelivery(predicateType);
-  const environments = texts([environment, ...(isDelivery ? listAt(predicate, 'environments') : [])]);
+  const environments = isDelivery ? environmentsIn(statement) : texts([environment]);
   const approvers = listAt(predicate, 'approvalRule', 'got').map((got) => at(got, 'person'));
   const persons = [
     actor,
@@ -114,7 +122,7 @@ export function termsOf(payload: Uint8Array): Terms {
       ),
       ...named('actor', persons),
       ...named('rule', rulesIn(predicate)),
-      ...named('artefact', artefactsIn(statement)),
+      ...named('artefact', [...artefactsIn(statement), ...(isDelivery ? setsIn(statement) : [])]),
       ...(predicateType === LARGE_PREDICATE_TYPE ? [LISTED_APART] : []),
       ...named('revokes', [revokedBy(predicate)]),
       ...named('approval', [

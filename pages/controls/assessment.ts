@@ -48,6 +48,8 @@ export interface EnvironmentAssessment {
   readonly environment: string | undefined;
   readonly decisions: number;
   readonly controls: readonly ControlAssessment[];
+  /** The times in which changes could pass without a decision or a record, in words. Absent if there are none. */
+  readonly coverageGaps?: readonly string[];
 }
 
 /** Times are RFC 3339 in UTC, and `to` is not included. */

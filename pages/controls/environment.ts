@@ -24,7 +24,7 @@ export function environmentSection(
   index: number,
   show: ShowDecision,
 ): Html {
-  const { controls, decisions } = environment;
+  const { controls, decisions, coverageGaps = [] } = environment;
   const folds = controls.map((control, place) =>
     fold(
       html`<span><b>${control.id}</b> ${capitalised(control.title)}<small>${capitalised(control.reason)}</small></span><span class="num">${figuresLine(control)}</span>${statusMark(control.status)}`,
@@ -34,7 +34,7 @@ export function environmentSection(
   return section(
     environmentName(environment),
     `${tallyOf(controls)}, from ${plural(decisions, 'decision')}.`,
-    html`<div class="folds controls">${folds}</div>`,
+    html`${coverageGaps.map((gap) => html`<p class="note">${mark('warn', `Coverage gap: ${gap}.`)}</p>`)}<div class="folds controls">${folds}</div>`,
   );
 }
 

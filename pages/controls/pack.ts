@@ -15,6 +15,8 @@ import { columns, table } from './table.ts';
 export interface PackedDecision {
   readonly decision: DecisionPredicate;
   readonly state: 'valid' | 'invalid' | 'revoked';
+  /** For each cluster, what its webhook last stated about the set. */
+  readonly applied?: readonly string[];
 }
 
 export interface PackContents {
@@ -93,7 +95,7 @@ function decisionRow(packed: PackedDecision): Html {
   const { id, time, scope, phase, requester, approvalRule, evaluated, findings } = packed.decision;
   const cells = [
     html`${scope.environment ?? 'none'} <small>${PHASES[phase]}</small>`,
-    html`${resultOf(packed)}${exemptionsIn(findings).map((one) => html` <small>${exemptionText(one)}</small>`)}`,
+    html`${resultOf(packed)}${exemptionsIn(findings).map((one) => html` <small>${exemptionText(one)}</small>`)}${packed.applied?.map((text) => html` <small>applied: ${text}</small>`)}`,
     requester === undefined
       ? 'not recorded'
       : html`${requester.id} <small>${requester.trust === 'verified' ? 'verified' : 'not verified'}</small>`,

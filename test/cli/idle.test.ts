@@ -272,6 +272,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report sample': 'env from to count seed changes trust state project ledger out key',
   'report vsa': 'trust project env cluster key state ledger out',
   'verify report': 'trust unsigned',
+  'verify delivery': 'trust project env at format',
   'verify bundle': 'bundle key trusted-root tuf-mirror type no-log offline format',
   'verify image':
     'key trusted-root tuf-mirror type no-log offline format plain-http allow-private token-service',

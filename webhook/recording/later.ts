@@ -3,6 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AttestError, type Item, type Keeper } from '../../attest/index.ts';
 import type { Lag } from '../../attest/ledger/backlog.ts';
+import { textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
 import { failureOf, type Log } from '../log.ts';
 import type { Recording } from './recording.ts';
 
@@ -26,7 +28,7 @@ export interface LaterOptions {
 }
 
 export interface Later {
-  /** Queues a statement and the input that it refers to. Resolves at once and never rejects. The record has no index yet. */
+  /** Queues a statement and the input that it refers to. Resolves at once and never rejects. */
   recordLater(statement: string, kept: Kept | undefined): Promise<{ readonly recordId: string }>;
   /** The records that wait in memory. */
   lag(): Lag;
@@ -113,17 +115,19 @@ export function openLater({ recording, keeper, now, log, onLoss, limits }: Later
 
   return {
     async recordLater(statement, kept) {
+      // The index in the ledger is not known yet. The id of the decision finds the record too.
+      const recordId = textAt(parseJson(statement), 'predicate', 'id') ?? '';
       const size = statement.length + sizeOf(kept);
       if (bytes + size > mostBytes) {
         drop(now());
-        return { recordId: 'dropped' };
+        return { recordId };
       }
       const one: Waiting = { statement, kept, time: now() };
       bytes += size;
       one.keeping = keep(one).catch(() => undefined);
       waiting.push(one);
       running ??= run();
-      return { recordId: 'queued' };
+      return { recordId };
     },
     lag: () => ({ records: waiting.length, ms: now().getTime() - (waiting[0]?.time ?? now()).getTime() }),
     since: () => waiting[0]?.time ?? loss?.from,

@@ -5,9 +5,16 @@ import { EngineError, type Problem } from '../../../engine/error.ts';
 import type { EnvironmentAssessment } from '../../../pages/controls/assessment.ts';
 import type { LedgerPlace } from '../../../project/ledger/place.ts';
 import type { Flags } from '../../args.ts';
+import { type Delivered, gapsWithin, type ShownGap } from '../../ledger/delivered.ts';
 import { type Given, givenBy } from '../../ledger/given.ts';
 import { checksOf } from '../../ledger/held.ts';
-import { type Recorded, recordedBetween, type Span, withoutRevoked } from '../../ledger/recorded.ts';
+import {
+  type Recorded,
+  recordedBetween,
+  type Span,
+  statedBetween,
+  withoutRevoked,
+} from '../../ledger/recorded.ts';
 import { isMeant } from '../population.ts';
 import { codesIn, findRules, type KnownRules, type RulesQuestion } from '../rules.ts';
 import type { Framework } from './framework.ts';
@@ -51,6 +58,8 @@ export interface AssessedProject {
   readonly given: Given;
   readonly records: readonly Recorded[];
   readonly failing: readonly Recorded[];
+  readonly delivered: readonly Delivered[];
+  readonly gaps: readonly ShownGap[];
   readonly rules: KnownRules;
   readonly controls: readonly MappedControl[];
   readonly environments: readonly EnvironmentAssessment[];
@@ -67,7 +76,9 @@ export async function assessProject(question: ProjectQuestion): Promise<Assessed
   const given = givenBy(args, { found, state: place.state, now: io.now() });
   const pattern = args.text('env');
   const isAsked = (name: string | undefined): boolean => pattern === undefined || isMeant(pattern, name);
-  const records = (await recordedBetween(place, span, given)).filter((one) => isAsked(environmentOf(one)));
+  const { records: all, delivered } = await statedBetween(place, span, given);
+  const gaps = gapsWithin(delivered, span, given).filter(({ environments }) => environments.some(isAsked));
+  const records = all.filter((one) => isAsked(environmentOf(one)));
   const declared = (found?.project.environments ?? []).map(({ name }) => name).filter(isAsked);
   const names = [...new Set([...declared, ...records.map(environmentOf)])];
   if (names.length === 0) throw noRecords();
@@ -81,10 +92,19 @@ export async function assessProject(question: ProjectQuestion): Promise<Assessed
     const verified = withoutRevoked(valid, valid).map(countKinds);
     const invalid = own.filter((record) => failing.has(record)).map(({ decision }) => decision.id);
     const assessed = controls.map((control) => assessControl(control, { verified, invalid }, rules));
-    return { project, environment, decisions: own.length, controls: assessed };
+    const coverageGaps = gaps
+      .filter(({ environments: names }) => names.some((name) => name === environment))
+      .map(({ text }) => text);
+    return {
+      project,
+      environment,
+      decisions: own.length,
+      controls: assessed,
+      ...(coverageGaps.length > 0 && { coverageGaps }),
+    };
   });
   const problems = [...framework.problems, ...unknownControls(framework, rules.own)];
-  return { given, records, failing: [...failing], rules, controls, environments, problems };
+  return { given, records, failing: [...failing], rules, controls, environments, problems, delivered, gaps };
 }
 
 export const noRecords = (): EngineError =>

@@ -51,7 +51,7 @@ export function controlsOscal(assessment: Assessment, now: Date): string {
 }
 
 function resultOf(assessed: EnvironmentAssessment, seed: string, time: string): object {
-  const { project, environment, decisions, controls } = assessed;
+  const { project, environment, decisions, controls, coverageGaps = [] } = assessed;
   // A finding is either satisfied or not satisfied, so a control that is not applicable has only its observation.
   const findings = controls
     .filter(({ status }) => status !== 'not applicable')
@@ -59,7 +59,9 @@ function resultOf(assessed: EnvironmentAssessment, seed: string, time: string): 
   return {
     uuid: uuidOf(seed),
     title: markdownText(environmentName(assessed)),
-    description: tallyOf(controls),
+    description: [tallyOf(controls), ...coverageGaps.map((gap) => `Coverage gap: ${markdownText(gap)}`)].join(
+      '. ',
+    ),
     props: propsOf({ project, environment, decisions }),
     'reviewed-controls': {
       'control-selections': [

@@ -26,7 +26,7 @@ export function controlsText(assessment: Assessment): string {
 const COLUMNS = ['objects', 'denials', 'waivers'];
 
 function environmentLines(environment: EnvironmentAssessment): readonly string[] {
-  const { controls, decisions } = environment;
+  const { controls, decisions, coverageGaps = [] } = environment;
   const width = Math.max('control'.length, ...controls.map(({ id }) => oneLine(id).length));
   const row = (status: string, id: string, figures: readonly (string | number)[], text: string): string =>
     [
@@ -41,6 +41,7 @@ function environmentLines(environment: EnvironmentAssessment): readonly string[]
   return [
     '',
     `${oneLine(environmentName(environment))}: ${tallyOf(controls)}, from ${plural(decisions, 'decision')}`,
+    ...coverageGaps.map((gap) => `  coverage gap: ${oneLine(gap)}`),
     row('status', 'control', COLUMNS, ''),
     ...controls.flatMap(
       ({ id, title, status, reason, judged, denials, waivers, causes: [cause], exemptions = [] }) => [

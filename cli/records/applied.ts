@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Row } from '../../attest/index.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { EngineError } from '../../engine/index.ts';
+import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
+import { decisionOf } from '../../engine/record/predicate.ts';
+import { summaryOf } from '../../engine/record/summary.ts';
+import { appliedOf, appliedText } from '../ledger/delivered.ts';
+import { withSearch } from '../ledger/reading.ts';
+
+/** Only the newest statement of each cluster is shown, so older ones need not be read. */
+const MOST = 1_000;
+
+/** One line for each cluster that has reported on the set of an allowed check. Empty for other records. Nothing is verified. */
+export async function appliedLines(
+  { payload }: Row,
+  ledger: Parameters<typeof withSearch>[0],
+): Promise<readonly string[]> {
+  const { phase, verdict, environment } = summaryOf(payload);
+  const decision =
+    phase === 'check' && verdict === 'allow' && environment !== undefined ? decisionOf(payload) : undefined;
+  if (decision === undefined || decision instanceof EngineError) return [];
+  const terms = [
+    [{ name: 'set', value: decision.set.digest.sha256 }],
+    [{ name: 'type', value: DELIVERY_TYPES.applied }],
+  ];
+  const { rows } = await withSearch(ledger, (search) => search.page({ terms, limit: MOST }));
+  const all = rows
+    .toReversed()
+    .map((row) => ({ index: row.number, statement: parseJson(Buffer.from(row.payload).toString('utf8')) }));
+  return appliedOf(decision, all).map(appliedText);
+}

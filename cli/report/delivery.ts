@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// The files and lines of a report about applied sets and coverage gaps.
+
+import type { SigstoreBundle } from '../../attest/index.ts';
+import { parseStrict, withoutMark } from '../../attest/json.ts';
+import { at, textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { markdownCode as code } from '../escape/markdown.ts';
+import { appliedText, type Delivered, deliveryFault, type ShownGap } from '../ledger/delivered.ts';
+import type { Believed } from '../ledger/ended.ts';
+import type { OutFile } from './proofs.ts';
+
+const FOLDER = 'delivery';
+
+export const deliveryPath = ({ index }: Delivered): string => `${FOLDER}/${index}.json`;
+export const isDeliveryPath = (path: string): boolean => path.startsWith(`${FOLDER}/`);
+
+/** One file for each statement, named after its index in the ledger. */
+export const deliveryFiles = (all: readonly Delivered[]): readonly OutFile[] =>
+  [...new Set(all)].map((one) => ({ path: deliveryPath(one), text: `${JSON.stringify(one.bundle)}\n` }));
+
+/** Why such a file does not hold; undefined if it holds. A changed file may have any content. */
+export function deliveryFileFault(bytes: Uint8Array, believed: Believed): string | undefined {
+  const payload = textAt(parseStrict(withoutMark(bytes))?.value, 'dsseEnvelope', 'payload');
+  const statement = payload === undefined ? undefined : parseStrict(Buffer.from(payload, 'base64'))?.value;
+  if (at(statement, 'predicate') === undefined) return 'it is not a signed statement';
+  const bundle: SigstoreBundle = parseJson(Buffer.from(withoutMark(bytes)).toString('utf8'));
+  return deliveryFault({ statement, bundle }, believed);
+}
+
+/** One line about an `applied/v1`, which says so if the statement does not hold. */
+export const provedText = (one: Delivered, believed: Believed): string =>
+  `${appliedText(one)}${deliveryFault(one, believed) === undefined ? '' : ' (this statement could not be verified)'}`;
+
+/** The Markdown section about gaps. Empty if there are none. */
+export const gapLines = (gaps: readonly ShownGap[]): readonly string[] =>
+  gaps.length === 0
+    ? []
+    : [
+        '',
+        '## Coverage gaps',
+        '',
+        'In these times, changes could reach a protected environment without a decision or without a record.',
+        '',
+        ...gaps.map(
+          ({ text, environments, statements }) =>
+            `- ${environments.map(code).join(', ')}: ${code(text)}; see ${statements.map(deliveryPath).join(', ')}`,
+        ),
+      ];

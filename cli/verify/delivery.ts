@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+import { proveDelivery } from '../../engine/record/prove_delivery.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { readSource } from '../../project/files/read.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { findProject } from '../../project/project.ts';
+import type { Args, Verb } from '../args.ts';
+import { jsonText } from '../escape/json.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { textOf, timeOf, trustOf } from './record.ts';
+
+export const verifyDelivery: Verb = {
+  name: 'verify delivery',
+  summary: 'Verifies offline what a webhook stated about an applied set, a delivery event or a coverage gap.',
+  positionals: 'STATEMENT',
+  details:
+    'countersign records prove INDEX prints such a statement with its proof.\nExit code: 0 the statement holds, whatever it reports; 1 it does not hold; 3 and above: no answer.',
+  flags: {
+    trust: {
+      value: 'FILE',
+      help: 'keys and logs that you trust, such as trust.json of a state folder (default: those of --project)',
+    },
+    project: { value: 'FILE', help: 'Project whose keys and logs you trust' },
+    env: { value: 'NAME', help: 'environment that the statement must be about' },
+    at: { value: 'TIME', help: 'when key and log must have been valid (2026-11-24T12:00:00Z; default now)' },
+    format: { value: 'text|json', help: 'how to print the result' },
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const [file, more] = args.positionals;
+  if (file === undefined || more !== undefined)
+    throw new UsageError(
+      'exactly one statement is required',
+      'countersign verify delivery STATEMENT --trust FILE',
+    );
+  const format = args.text('format') ?? 'text';
+  if (format !== 'text' && format !== 'json')
+    throw new UsageError(`unknown format ${JSON.stringify(format)}`, 'formats are text, json');
+  const [projectFile, environment] = [args.text('project'), args.text('env')];
+  const found =
+    projectFile === undefined
+      ? undefined
+      : findProject(projectFile, openYamlReader(findInstallation().toolchain));
+  const wanted = {
+    at: timeOf(args.text('at')) ?? io.now(),
+    ...(environment === undefined ? {} : { environment }),
+  };
+  const trust = trustOf(args.text('trust'), found?.project);
+  const checks = proveDelivery(readSource(file).bytes, trust, wanted);
+  const verified = checks.every(({ holds }) => holds);
+  io.out(
+    format === 'json'
+      ? `${jsonText({ statement: file, verified, checks }, 2)}\n`
+      : textOf(file, checks, verified ? 'verified' : 'not verified'),
+  );
+  return verified ? 0 : 1;
+}

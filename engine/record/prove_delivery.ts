@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies a statement that a webhook wrote besides its decisions. Such a statement never allows anything.
+import { type Trust, verifyRecord } from '../../attest/index.ts';
+import { textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { DELIVERY_TYPES, environmentsIn, setsIn } from './delivery.ts';
+import { outcomeOf } from './outcome.ts';
+import type { Check, Wanted } from './prove.ts';
+
+/** All checks of an `applied/v1`, `delivery-event/v1` or `coverage-gap/v1`. This works offline. */
+export function proveDelivery(
+  bytes: Uint8Array,
+  trust: Trust,
+  { at, environment }: Pick<Wanted, 'at' | 'environment'>,
+): readonly Check[] {
+  const result = verifyRecord(bytes, trust, {
+    use: 'record',
+    predicateType: Object.values(DELIVERY_TYPES),
+    at,
+  });
+  if (!result.ok)
+    return [{ name: 'signature and ledger', holds: false, detail: `${result.reason} [${result.code}]` }];
+  const { keyName, keyEnvironments, logIndex } = result.value;
+  const statement: unknown = parseJson(Buffer.from(result.value.statement).toString('utf8'));
+  const [names, outcome] = [environmentsIn(statement), outcomeOf(statement)];
+  const isTrusted =
+    keyEnvironments.includes('*') ||
+    (names.length > 0 && names.every((name) => keyEnvironments.includes(name)));
+  const faults = [
+    ...(isTrusted ? [] : [`for which key ${JSON.stringify(keyName)} is not trusted`]),
+    ...(environment === undefined || names.includes(environment)
+      ? []
+      : [`not about ${JSON.stringify(environment)}`]),
+  ];
+  const about = names.map((name) => JSON.stringify(name)).join(', ') || 'no environment';
+  const type = textAt(statement, 'predicateType')?.split('/').at(-2);
+  return [
+    { name: 'signature', holds: true, detail: `signed by key ${JSON.stringify(keyName)}` },
+    { name: 'ledger', holds: true, detail: `entry ${logIndex} of a trusted log` },
+    {
+      name: 'environment',
+      holds: faults.length === 0,
+      detail: [`the statement is about ${about}`, ...faults].join(', '),
+    },
+    ...[...new Set(setsIn(statement))].map((set) => ({ name: 'set', holds: true, detail: `sha256:${set}` })),
+    {
+      name: type ?? 'statement',
+      holds: outcome !== undefined,
+      detail:
+        outcome === undefined
+          ? 'the predicate is malformed'
+          : `${outcome}; stated at ${textAt(statement, 'predicate', 'time')}`,
+    },
+  ];
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records that are written later, and the gaps that a server reports. The cluster part `coverage` has the same on a real API server.
+import { setImmediate as turn } from 'node:timers/promises';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { AttestError } from '../../attest/index.ts';
+import { at } from '../../attest/members.ts';
+import { openCoverage } from '../../webhook/coverage/index.ts';
+import type { Seen } from '../../webhook/coverage/watching.ts';
+import { openGauges } from '../../webhook/gauges.ts';
+import { newSigner, temporaryFolders } from '../attest/fixture.ts';
+
+const folders = temporaryFolders();
+afterAll(() => folders.removeAll());
+const signer = newSigner();
+const minute = (count: number): string => new Date(Date.UTC(2027, 0, 1, 0, count)).toISOString();
+const environments = [{ name: 'production', tier: 'production', require: ['record'] }] as const;
+
+async function until(holds: () => boolean): Promise<void> {
+  while (!holds()) await turn();
+}
+
+/** A ledger and a clock that outlive the servers of a test. */
+function openWorld() {
+  const [state, steps, predicates] = [folders.make(), [] as string[], [] as unknown[]];
+  const world = {
+    minutes: 0,
+    isDown: false,
+    refusals: 0,
+    steps,
+    gaps: () =>
+      predicates
+        .filter((one) => at(one, 'cause') !== undefined)
+        .map((one) => ['cause', 'from', 'to', 'records'].flatMap((name) => at(one, name) ?? [])),
+    start(folder = state) {
+      const gauges = openGauges();
+      const coverage = openCoverage({
+        ...{ state: folder, gauges, log: () => undefined, now: () => new Date(minute(world.minutes)) },
+        limits: { bytes: 3 * statement('a').length, retryMs: 1, closeMs: 1 },
+        scope: () => ({
+          kinds: [],
+          namespaceLabels: [],
+          protection: { environments, clusterKinds: undefined },
+        }),
+        keeper: { keep: async ({ digest }) => void steps.push(`input ${digest}`) },
+        recording: {
+          async record(text) {
+            world.refusals += Number(world.isDown);
+            if (world.isDown) throw new AttestError('LEDGER_UNAVAILABLE', 'the database is down');
+            predicates.push(JSON.parse(text).predicate);
+            steps.push(`record ${at(predicates.at(-1), 'id') ?? 'gap'}`);
+            return { recordId: '0' };
+          },
+        },
+      });
+      return { ...coverage, ...coverage.watch('countersign', signer), gauges };
+    },
+  };
+  return world;
+}
+
+const statement = (id: string): string => JSON.stringify({ predicate: { id } });
+
+describe('a record that is written later', () => {
+  it('is answered while the ledger is down, and stored in order after its input', async () => {
+    const world = openWorld();
+    const server = world.start();
+    world.isDown = true;
+    const kept = { digest: 'b', bytes: new Uint8Array(), time: minute(0) };
+    const answers = [
+      await server.recordLater(statement('a'), undefined),
+      await server.recordLater(statement('b'), kept),
+    ];
+    await until(() => world.refusals > 3);
+    await server.recordLater(statement('c'), undefined);
+    expect([answers, server.gauges.read('ledger_lag_records')]).toEqual([
+      [{ recordId: 'a' }, { recordId: 'b' }],
+      [['memory', 3]],
+    ]);
+    world.isDown = false;
+    await until(() => world.steps.length === 4);
+    await server.close();
+    await world.start().close();
+    expect(world.steps).toEqual(['input b', 'record a', 'record b', 'record c']);
+  });
+
+  it('becomes a gap if memory is full', async () => {
+    const world = openWorld();
+    const server = world.start();
+    world.isDown = true;
+    for (const id of 'abcde') {
+      world.minutes += 1;
+      await server.recordLater(statement(id), undefined);
+    }
+    world.isDown = false;
+    await until(() => world.steps.length === 4);
+    await server.close();
+    expect(world.gaps()).toEqual([['records-lost', minute(4), minute(5), 2]]);
+  });
+
+  it('becomes a gap at the next start if the server stops first', async () => {
+    const world = openWorld();
+    const server = world.start();
+    world.isDown = true;
+    await server.recordLater(statement('a'), undefined);
+    world.minutes = 2;
+    await server.close();
+    world.isDown = false;
+    await world.start().close();
+    expect(world.gaps()).toEqual([['records-lost', minute(0), minute(2), 1]]);
+  });
+});
+
+describe('the watch of a configuration', () => {
+  const stored = (generation: number, seal?: string, more: Partial<Seen> = {}): Seen => ({
+    webhooks: [{ failurePolicy: 'Fail' }],
+    version: { uid: 'u', generation },
+    annotation: (name) => (name === 'seal' ? seal : undefined),
+    ...more,
+  });
+
+  it('reports nothing for an installation, or for the writes of another replica', async () => {
+    const world = openWorld();
+    const [one, other] = [world.start(), world.start(folders.make())];
+    one.see(undefined);
+    one.see(stored(1, undefined, { webhooks: [] }));
+    one.settle();
+    const first = stored(2, await one.sealFor(stored(1), true));
+    one.see(first);
+    expect(await other.sealFor(first, false)).toBeUndefined();
+    one.see(stored(3, await other.sealFor(first, true)));
+    await Promise.all([one.close(), other.close()]);
+    expect(world.gaps()).toEqual([]);
+  });
+
+  it('reports a lasting gap at once, and again with its end after a restart', async () => {
+    const world = openWorld();
+    const before = world.start();
+    before.see(stored(1, await before.sealFor(stored(1), false)));
+    world.minutes = 1;
+    before.see(undefined);
+    before.settle();
+    before.settle();
+    expect(before.gauges.read('coverage_gap_open')).toEqual([[1]]);
+    await before.close();
+    world.minutes = 9;
+    const after = world.start();
+    const anew = { version: { uid: 'new', generation: 1 } };
+    after.see(stored(1, undefined, anew));
+    after.see(stored(1, await after.sealFor(stored(1, undefined, anew), false), anew));
+    await after.close();
+    expect([world.gaps(), after.gauges.read('coverage_gap_open')]).toEqual([
+      [
+        ['missing', minute(0)],
+        ['missing', minute(0), minute(9)],
+      ],
+      [[0]],
+    ]);
+  });
+
+  it.each([
+    ['a change that was undone', (seal: string) => stored(3, seal), 'altered'],
+    [
+      'a seal that somebody raised',
+      (seal: string) => stored(3, seal.replace('"generation":1', '"generation":3')),
+      'altered',
+    ],
+    [
+      'failures that were ignored',
+      (seal: string) => stored(3, seal, { webhooks: [{ failurePolicy: 'Ignore' }] }),
+      'failures-ignored',
+    ],
+  ])('finds %s, even on a new volume', async (_, changed, cause) => {
+    const world = openWorld();
+    const server = world.start();
+    const found = changed((await server.sealFor(stored(1), false)) ?? '');
+    world.minutes = 5;
+    server.see(found);
+    server.see(stored(3, await server.sealFor(found, false)));
+    await server.close();
+    expect(world.gaps()).toEqual([[cause, minute(0), minute(5)]]);
+  });
+});
