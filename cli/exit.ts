@@ -12,7 +12,7 @@ import { placeOf } from './escape/place.ts';
 import type { Io } from './io.ts';
 
 /** Exit code 1 means denied; 2 and above mean that there is no answer. No flag changes these numbers (docs/design.md). */
-export type ExitCode = 0 | 1 | 2 | 3 | 4 | 5 | 70;
+export type ExitCode = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7 | 70;
 
 export { UsageError };
 

@@ -34,6 +34,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'print what a chart or overlay renders to',
     load: async () => (await import('./check/check.ts')).render,
   },
+  wait: {
+    task: 'clusters',
+    summary: 'follow a change until it is applied',
+    load: async () => (await import('./wait/wait.ts')).wait,
+  },
   audit: {
     task: 'clusters',
     summary: 'check what already runs in a cluster',

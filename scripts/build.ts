@@ -67,6 +67,7 @@ const THREADS = {
   sources_worker: 'webhook/sources/sources_worker.ts',
   reader_worker: 'webhook/connections/reader_worker.ts',
   checking_worker: 'webhook/checking/checking_worker.ts',
+  applied_worker: 'webhook/applied/applied_worker.ts',
   auditing_worker: 'webhook/audit/auditing_worker.ts',
   proving_worker: 'webhook/claims/proving_worker.ts',
 };

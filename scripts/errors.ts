@@ -20,6 +20,8 @@ const EXITS = {
   3: 'The input cannot be used: manifests, charts, records or `countersign.yaml`.',
   4: 'The policies cannot be used or evaluated.',
   5: 'Something that must be trusted is missing or out of reach: keys, signatures, the ledger, a registry or a server.',
+  6: 'Only `wait`: the change is partly applied, or its deliverer has failed.',
+  7: 'Only `wait`: the time is up, and the change is not applied.',
   70: 'Countersign has a bug, ran out of memory, or could not deliver its answer.',
 } as const satisfies Record<ExitCode, string>;
 

@@ -4,6 +4,7 @@ import type { Growth } from '../attest/index.ts';
 import { openEndpoint } from './admission/endpoint.ts';
 import { isAdmission } from './admission/exchange.ts';
 import type { Admission } from './admission/handler.ts';
+import { type AppliedSettings, openAppliedEndpoint } from './applied/index.ts';
 import { type CheckService, openCheckEndpoint } from './checking/index.ts';
 import { httpsServer, listen, replaceCertificate, type TlsIdentity } from './connections/https.ts';
 import type { Readers } from './connections/readers.ts';
@@ -41,6 +42,8 @@ export interface ServerOptions extends Admission {
   readonly isWarm?: () => boolean;
   /** Checks sets of objects for CI jobs. Absent if the server does not offer this. */
   readonly checks?: CheckService;
+  /** Tells jobs how far their sets have been applied. Absent if the server does not offer this. */
+  readonly applied?: AppliedSettings;
   /** Threads that share the port. Absent if this thread serves all connections. */
   readonly readers?: Readers | undefined;
   readonly log: Log;
@@ -75,6 +78,7 @@ export interface WebhookServer {
 }
 
 const CHECK_PATH = /^\/v1\/check(?:\?|$)/;
+const APPLIED_PATH = /^\/v1\/applied(?:\?|$)/;
 
 /**
  * Starts the webhook on https and resolves when it accepts connections.
@@ -122,6 +126,9 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     now: o.now,
     newId: o.newId,
   });
+  const applied =
+    o.applied &&
+    openAppliedEndpoint({ ...o.applied, rules: () => o.checks?.rules(), limits, log: o.log, now: o.now });
   const { metricsToken } = o;
   const routes = createRoutes({
     metrics,
@@ -136,6 +143,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   server.on('request', (request, response) => {
     if (isAdmission(request)) endpoint.handle(request, response);
     else if (CHECK_PATH.test(request.url ?? '')) checks.handle(request, response);
+    else if (applied && APPLIED_PATH.test(request.url ?? '')) applied.handle(request, response);
     else routes(request, response);
   });
   const port = await listen(server, o.host, o.port);
@@ -236,7 +244,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     await Promise.all([traffic.quiet(limits.drainTimeoutMs), o.readers?.stop('finish')]);
     traffic.destroy();
     await closed;
-    await Promise.all([endpoint.settled(), checks.settled()]);
+    await Promise.all([endpoint.settled(), checks.settled(), applied?.close()]);
     // A running reload may still use the resources that `release` closes. The wait is limited in case a registry hangs.
     await Promise.race([state.refresh, sleep(limits.drainTimeoutMs, undefined, { ref: false })]);
     await monitoring?.close();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests that tell Argo CD or Argo Rollouts to go ahead, and the revisions that deliverers report.
+// Requests that tell Argo CD or Argo Rollouts to go ahead, and how far a change has come (`progress/`).
 import type { WriteRequest } from '../actor/request.ts';
 import type { Mutations, ProjectDelivery } from '../context/delivery.ts';
 import type { Project } from '../context/project.ts';
@@ -7,9 +7,11 @@ import type { Gate } from './gate.ts';
 import { promotionGate, ROLLOUT_FIELDS } from './promotion.ts';
 import { APPLICATION_FIELDS, syncGate } from './sync.ts';
 
-export { revisionsIn, SYNC_CONDITION } from './application.ts';
+export { SYNC_CONDITION } from './application.ts';
 export type { Gate, GateFinding, GateResult, Live } from './gate.ts';
-export { isAmong, isFluxRevision } from './revision.ts';
+export { argoCdProgress, REFRESH } from './progress/argo_cd.ts';
+export { fluxProgress, lacksCommit, REQUESTED_AT } from './progress/flux.ts';
+export type { Progress } from './progress/progress.ts';
 export { isPromotion, isPromotionCondition, promotionCondition } from './rollout.ts';
 
 const GROUP = 'argoproj.io';

@@ -12,8 +12,9 @@ export const isAmong = (approved: string, given: readonly string[]): boolean =>
 export function isFluxRevision(approved: string, given: string): boolean {
   const digest = given.slice(given.lastIndexOf('@') + 1);
   const [, version, short] = /^(.+)\+([0-9a-f]{12})$/.exec(given) ?? [];
-  const name = given.includes('@') ? given.slice(0, given.lastIndexOf('@')) : version;
-  const spellings = [given, digest, digest.replace(/^sha\d+:/, ''), name];
+  // A branch is left out: it has the same name before and after the approved commit.
+  const tag = /^(?:refs\/tags\/)?(v?\d+\.\d+\.\d+[^@]*)@/.exec(given)?.[1];
+  const spellings = [given, digest, digest.replace(/^sha\d+:/, ''), version, tag];
   return approved
     .split(',')
     .map((one) => one.trim())

@@ -6,12 +6,12 @@ import type { ProjectDelivery } from '../context/delivery.ts';
 
 const STANDARD_CONTROLLER = 'system:serviceaccount:argo-rollouts:argo-rollouts';
 
-/** The users of the Rollouts controller: that of the standard installation, and operators that are declared for Rollouts. */
+/** The users of the Rollouts controller: that of the standard installation, and operators that may make the ReplicaSets of Rollouts. */
 export const rolloutControllers = ({ derived = [] }: ProjectDelivery = {}): readonly string[] => [
   ...new Set([
     STANDARD_CONTROLLER,
     ...derived
-      .filter(({ kinds }) => kinds.includes('argoproj.io/Rollout') && kinds.includes('apps/ReplicaSet'))
+      .filter(({ kinds, owner }) => owner === 'argoproj.io/Rollout' && kinds.includes('apps/ReplicaSet'))
       .map(({ user }) => user),
   ]),
 ];

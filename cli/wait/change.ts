@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the change that `wait` follows: in a change bundle, in a record, or as the newest allow of the ledger.
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { contentOf } from '../../engine/approved/files.ts';
+import type { ChangeFiles, Refusal } from '../../engine/approved/index.ts';
+import { environmentNamed } from '../../engine/context/project.ts';
+import { type Awaited, awaitedObjects } from '../../engine/gitops/progress/ledger.ts';
+import { EngineError } from '../../engine/index.ts';
+import { objectsOf, writeListing } from '../../engine/record/listing.ts';
+import { readDecision } from '../../engine/record/predicate.ts';
+import { digestOfStatement } from '../../engine/record/revocation.ts';
+import { isChangeArchive, readChange } from '../../project/changes/read.ts';
+import { verifyChange } from '../../project/changes/verify.ts';
+import { listsIn } from '../../project/ledger/lists.ts';
+import { statementFiles } from '../../project/people/statements.ts';
+import type { Found } from '../../project/project.ts';
+import type { Args } from '../args.ts';
+import { UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { withReader, withSearch } from '../ledger/reading.ts';
+import { type Recorded, readRecorded, recordedFrom } from '../ledger/recorded.ts';
+
+/** The change that is followed, as its record states it. */
+export interface Change extends Awaited {
+  /** The id of the decision. */
+  readonly id: string;
+  readonly listing: string;
+  readonly revision: string | undefined;
+  /** Set if the record allows nothing. */
+  readonly refusal: Refusal | undefined;
+  /** Absent unless the change came as a bundle. */
+  readonly files: ChangeFiles | undefined;
+}
+
+type Read = Pick<Recorded, 'decision' | 'statement' | 'lists'> & { readonly files?: ChangeFiles };
+
+/** @throws {UsageError} @throws {EngineError} INPUT_UNREADABLE | CHANGE_SHAPE | RECORD_* @throws {AttestError} LEDGER_* */
+export async function changeOf(args: Args, environment: string, io: Io): Promise<Change> {
+  const [path, second] = args.positionals;
+  if (second !== undefined) throw new UsageError('wait follows one change', 'name one bundle or one record');
+  const { decision, statement, lists, files } =
+    path === undefined ? await newestAllow(args, environment, io) : readFrom(path);
+  const { id, time, verdict, phase, scope, set } = decision;
+  if (phase !== 'check' || scope.environment !== environment)
+    throw new UsageError(
+      `record ${id} is not the check of a change for environment ${JSON.stringify(environment)}`,
+      `name what countersign check --env ${environment} wrote with --record or --bundle`,
+    );
+  const listed = objectsOf(set, lists);
+  return {
+    ...{ environment, id, time, files },
+    set: set.digest.sha256,
+    record: digestOfStatement(statement),
+    objects: awaitedObjects(listed),
+    listing: writeListing(listed),
+    revision: args.text('revision') ?? decision.change?.id,
+    refusal: verdict === 'allow' ? undefined : { message: `its verdict is ${verdict}` },
+  };
+}
+
+function readFrom(path: string): Read {
+  if (!isChangeArchive(path) && !statSync(path, { throwIfNoEntry: false })?.isDirectory())
+    return readRecorded(path);
+  const files = readChange(path);
+  const { record, listing } = contentOf(files);
+  const recorded = recordedFrom(record, () => listing);
+  if (recorded !== undefined) return { ...recorded, files };
+  throw new EngineError(
+    'RECORD_SHAPE',
+    `record.json in ${JSON.stringify(path)} is not the record of a decision`,
+  );
+}
+
+async function newestAllow(args: Args, environment: string, io: Io): Promise<Read> {
+  const terms = Object.entries({ phase: 'check', verdict: 'allow', environment }).map(([name, value]) => [
+    { name, value },
+  ]);
+  return withReader(args, async (reader, state) => {
+    const { rows } = await withSearch({ reader, state, io }, (search) => search.page({ terms, limit: 1 }));
+    const statement = rows[0]?.payload;
+    if (statement === undefined)
+      throw new UsageError(
+        `the ledger has no allowed check for environment ${JSON.stringify(environment)}`,
+        'name the change bundle or the record to wait for',
+      );
+    const decision = readDecision(statement);
+    io.err(`note: following the newest allowed check, ${decision.id} of ${decision.time}\n`);
+    return { decision, statement, lists: listsIn(state) };
+  });
+}
+
+/**
+ * Verifies a change bundle as the webhook does, and returns the reason if it is not approved. Only the webhook compares the policies.
+ * @throws {UsageError} without a bundle or a Project
+ */
+export async function unapproved(
+  { files, environment }: Change,
+  {
+    found,
+    cluster,
+    now,
+  }: { readonly found: Found | undefined; readonly cluster: string | undefined; readonly now: Date },
+): Promise<Refusal | undefined> {
+  if (files === undefined || found === undefined)
+    throw new UsageError(
+      '--receiver needs a change bundle and the Project, to verify the approvals first',
+      'name the folder that countersign check --bundle wrote, and use --project FILE',
+    );
+  const folder = found.project.statements && resolve(found.directory, found.project.statements.directory);
+  const set = await verifyChange(files, {
+    ...{ found, cluster, now },
+    environments: [environmentNamed(found.project, environment)],
+    policies: new Map([[environment, []]]),
+    statements: folder === undefined ? [] : statementFiles(folder, true),
+  });
+  if (set === undefined) return { message: 'it is for another environment' };
+  const isLate = set.startBy !== undefined && Date.parse(set.startBy) < now.getTime();
+  const late = isLate ? { message: `it had to be applied by ${set.startBy}` } : undefined;
+  return set.refusal ?? set.revoked ?? set.startRefusal ?? late;
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+import { durationMs } from '../../engine/context/delivery.ts';
+import { type Args, about, excluding, type Flags, needing } from '../args.ts';
+import { UsageError } from '../exit.ts';
+import { POSTGRES_FLAG } from '../flags/ledger.ts';
+
+export const WAIT_FLAGS: Flags = {
+  env: { value: 'NAME', help: 'environment that the change is for' },
+  project: { value: 'FILE', help: 'the Project (default countersign.yaml in this folder, if there is one)' },
+  cluster: { value: 'NAME', help: 'cluster to wait for (default: the cluster of --env in the Project)' },
+  timeout: { value: 'DURATION', help: 'how long to wait, such as 90s or 1h (default 15m); 0s looks once' },
+  grace: {
+    value: 'DURATION',
+    help: 'how long a denial or failure may last before it ends the wait (default 1m)',
+  },
+  format: {
+    value: 'NAME[=FILE]',
+    multiple: true,
+    help: 'text (default), json or junit, to standard output or to a file',
+  },
+  ...about('statements of the webhook', {
+    server: { value: 'URL', help: 'https URL of the webhook, which is asked for its statements' },
+    ...needing(['server'], {
+      'server-ca': { value: 'FILE', help: 'CA certificates (PEM) that prove the server' },
+      'id-token': { value: 'NAME', help: 'environment variable or file with the id token of the job' },
+    }),
+    ...excluding('server', {
+      state: {
+        value: 'DIR',
+        help: "folder of the webhook's ledger (default the Project's ledger, or .countersign)",
+      },
+      ...POSTGRES_FLAG,
+    }),
+    trust: {
+      value: 'FILE',
+      help: "the webhook's keys and logs (default: trust.json beside the ledger, or trust of the Project)",
+    },
+  }),
+  ...about('Flux and Argo CD', {
+    flux: {
+      value: 'KIND/NAMESPACE/NAME',
+      multiple: true,
+      help: 'Kustomization or HelmRelease that applies the change',
+    },
+    'argo-cd': { value: 'NAMESPACE/NAME', multiple: true, help: 'Application that applies the change' },
+    ...needing(['flux', 'argo-cd'], {
+      revision: {
+        value: 'REVISION',
+        help: 'commit, digest or chart version to wait for (default: that of the record)',
+      },
+      'read-only': { help: 'only read the status, and do not ask for a reconciliation' },
+      kubeconfig: { value: 'FILE', help: 'kubeconfig of the cluster (default: the one that kubectl uses)' },
+      context: { value: 'NAME', help: 'context of the kubeconfig (default the current one)' },
+    }),
+    receiver: {
+      value: 'URL',
+      needs: ['receiver-secret'],
+      help: 'Receiver of Flux (generic-hmac) that is called once the bundle is verified as approved',
+    },
+    'receiver-secret': {
+      value: 'NAME',
+      needs: ['receiver'],
+      help: 'environment variable or file with the token of the Receiver',
+    },
+  }),
+};
+
+/** The milliseconds of a duration flag. @throws {UsageError} */
+export function durationOf(args: Args, flag: string, usual: string): number {
+  const text = args.text(flag) ?? usual;
+  if (/^\d{1,6}[smhd]$/.test(text)) return durationMs(text);
+  throw new UsageError(
+    `--${flag} ${JSON.stringify(text)} is not a duration`,
+    `for example --${flag} ${usual} (units are s, m, h and d)`,
+  );
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows the signed statements of the webhook, in its ledger or through its server.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { AttestError, type Trust, verifyRecord } from '../../attest/index.ts';
+import { parseStrict } from '../../attest/json.ts';
+import { at, textAt } from '../../attest/members.ts';
+import { APPLIED_TYPE, type Applied } from '../../engine/delivery/applied.ts';
+import { EVENT_TYPE } from '../../engine/delivery/statements.ts';
+import type { Progress } from '../../engine/gitops/index.ts';
+import { clusterNames, ledgerProgress } from '../../engine/gitops/progress/ledger.ts';
+import { DECISION_TYPES } from '../../engine/record/predicate.ts';
+import { openApplied } from '../../project/ledger/applied.ts';
+import { trustOf } from '../../project/people/standing.ts';
+import type { Found } from '../../project/project.ts';
+import { readTrustFile } from '../../project/trust_file.ts';
+import type { Args } from '../args.ts';
+import { askServer, serverOf } from '../check/server/ask.ts';
+import { UsageError } from '../exit.ts';
+import { readToken } from '../inputs/tokens.ts';
+import type { Io } from '../io.ts';
+import { ledgerPlace } from '../ledger/place.ts';
+import type { Change } from './change.ts';
+import type { Source } from './follow.ts';
+
+/** Which statements count. */
+export interface Reading {
+  readonly change: Change;
+  readonly found: Found | undefined;
+  readonly cluster: Applied['cluster'];
+  /** False if a deliverer is followed. Its status then tells its own denials from those of other people. */
+  readonly countsDenials: boolean;
+}
+
+const TIMELINE_TYPES = [APPLIED_TYPE, EVENT_TYPE];
+const ANSWER_MS = 75_000;
+
+/** Follows a ledger. Rejects with {AttestError} LEDGER_* | TRUST_* */
+export async function ledgerSource(args: Args, reading: Reading, io: Io): Promise<Source> {
+  const place = ledgerPlace(args, reading.found);
+  const ledger = await openApplied(place);
+  try {
+    const trust = ledgerTrust(args, reading.found, join(place.state, 'trust.json'));
+    const look = async () => progressOf(await ledger.about(reading.change), trust, reading, io);
+    return { name: 'ledger', look, close: ledger.close };
+  } catch (error) {
+    await ledger.close();
+    throw error;
+  }
+}
+
+/** Follows a server. @throws {UsageError} @throws {AttestError} TRUST_* */
+export function serverSource(args: Args, reading: Reading, io: Io): Source {
+  const server = serverOf(args);
+  const url = new URL('applied', server.url);
+  const trust = statedTrust(args, reading.found);
+  if (trust === undefined)
+    throw new UsageError(
+      'no key is trusted to sign statements of the server',
+      'use --trust FILE with trust.json of the server, or add its keys and logs to trust in the Project',
+    );
+  const { environment, listing, record, time } = reading.change;
+  const request = { apiVersion: 'countersign.dev/v1alpha1', kind: 'AppliedRequest', listing, record, time };
+  const name = args.text('id-token');
+  const look = async (): Promise<Progress> => {
+    // A file is read each time, so that a job can renew a token that expires.
+    const token = name === undefined ? {} : { token: readToken(name, io) };
+    const bytes = await askServer(request, { ...server, url, environment, timeoutMs: ANSWER_MS, ...token });
+    const answer: unknown = parseStrict(bytes)?.value;
+    const records = at(answer, 'records');
+    if (at(answer, 'kind') !== 'AppliedAnswer' || !Array.isArray(records))
+      throw new AttestError(
+        'SERVER_ANSWER',
+        `the answer of ${JSON.stringify(url.host)} is not an AppliedAnswer`,
+        {
+          hint: 'check that --server names a Countersign server',
+        },
+      );
+    const uid = textAt(answer, 'cluster', 'uid');
+    const cluster = { ...(uid === undefined ? {} : { uid }), ...reading.cluster };
+    return progressOf(records, trust, { ...reading, cluster }, io);
+  };
+  return { name: 'server', look, close: () => undefined };
+}
+
+function statedTrust(args: Args, found: Found | undefined): Trust | undefined {
+  const file = args.text('trust');
+  if (file !== undefined) return readTrustFile(file);
+  return found?.project.trust?.logs?.length ? trustOf(found.project) : undefined;
+}
+
+/** A webhook believes its own key and those in `webhookKeys`, and so does a reader of its folder. The keys of pipelines do not count. */
+function ledgerTrust(args: Args, found: Found | undefined, ownFile: string): Trust {
+  const stated = statedTrust(args, found);
+  if (stated !== undefined && (args.has('trust') || !existsSync(ownFile))) return stated;
+  const own = readTrustFile(ownFile);
+  const named = (stated?.keys ?? []).filter(({ name }) => found?.project.webhookKeys?.includes(name));
+  return { ...own, keys: [...own.keys, ...named] };
+}
+
+/** Verifies statements and reads them. One that fails is an error, because it may be the one that ends the set. */
+function progressOf(records: readonly unknown[], trust: Trust, reading: Reading, io: Io): Progress {
+  const { change, cluster, countsDenials } = reading;
+  const predicateType = [...TIMELINE_TYPES, ...DECISION_TYPES];
+  const question = { use: 'record', predicateType, environment: change.environment, at: io.now() } as const;
+  const payloads = records.flatMap((record) => {
+    const verdict = verifyRecord(record, trust, question);
+    if (!verdict.ok)
+      throw new AttestError(
+        'SERVER_ANSWER',
+        `a statement about the set cannot be verified: ${verdict.reason}`,
+        {
+          hint: "use --trust FILE with trust.json of the webhook, or add the webhook's key and log to trust in the Project",
+        },
+      );
+    return countsDenials || TIMELINE_TYPES.includes(verdict.value.predicateType)
+      ? [verdict.value.statement]
+      : [];
+  });
+  const names = clusterNames(payloads);
+  if (cluster.name === undefined && cluster.uid === undefined && names.length > 1)
+    throw new UsageError(
+      'the environment runs in several clusters',
+      `add --cluster with one of: ${names.join(', ')}`,
+    );
+  return ledgerProgress(payloads, change, cluster);
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { type Found, findProject } from '../../project/project.ts';
+import type { Args, Verb } from '../args.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { environmentOf } from '../flags/project.ts';
+import type { Io } from '../io.ts';
+import { parseTargets, roomForReports, stageTexts } from '../output/report.ts';
+import { type Change, changeOf, unapproved } from './change.ts';
+import { delivererSource, requesting, type Target, targetsOf } from './deliverers.ts';
+import { durationOf, WAIT_FLAGS } from './flags.ts';
+import { type Followed, type Following, follow, type Source } from './follow.ts';
+import { callReceiver, type Receiver, receiverOf } from './receiver.ts';
+import { isReport, REPORTS } from './report.ts';
+import { ledgerSource, serverSource } from './statements.ts';
+
+export const wait: Verb = {
+  name: 'wait',
+  summary: 'Follows a change until it is applied, partial, denied or timed out.',
+  positionals: '[BUNDLE|RECORD]',
+  details: [
+    "Reads the webhook's signed statements, the status of Flux or Argo CD, or both. All of them must say that the change is applied.",
+    'Without a bundle or record, it follows the newest allowed check of the environment in the ledger.',
+    'Exit code: 0 applied; 1 denied; 5 a source cannot be read or verified; 6 partial or failed; 7 timed out.',
+  ].join('\n'),
+  flags: WAIT_FLAGS,
+  run,
+};
+
+const EXITS: Readonly<Record<Followed['result'], ExitCode>> = {
+  applied: 0,
+  denied: 1,
+  partial: 6,
+  failed: 6,
+  'timed-out': 7,
+};
+
+/** What the command line asks for. */
+interface Plan {
+  readonly change: Change;
+  readonly found: Found | undefined;
+  readonly cluster: string | undefined;
+  readonly targets: readonly Target[];
+  readonly receiver: Receiver | undefined;
+}
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const times = { timeoutMs: durationOf(args, 'timeout', '15m'), graceMs: durationOf(args, 'grace', '1m') };
+  const reports = reportsOf(args);
+  const [targets, receiver] = [targetsOf(args), receiverOf(args, io)];
+  const found = findProject(args.text('project'), openYamlReader(findInstallation().toolchain));
+  const environment = found && environmentOf(args, found.project);
+  const name = environment?.name ?? args.text('env');
+  if (name === undefined)
+    throw new UsageError('--env is missing', 'name the environment that the change is for');
+  const change = await changeOf(args, name, io);
+  const cluster = args.text('cluster') ?? environment?.cluster;
+  // A report that cannot be written must be noticed before the wait.
+  roomForReports(reports).drop();
+  const refusal =
+    change.refusal ?? (receiver && (await unapproved(change, { found, cluster, now: io.now() })));
+  const followed =
+    refusal === undefined
+      ? await followPlan({ change, found, cluster, targets, receiver }, times, args, io)
+      : refused(`record ${change.id} does not count: ${refusal.message}`);
+  stageTexts(reports, io, ({ format }) =>
+    isReport(format) ? REPORTS[format](followed, change) : '',
+  ).place();
+  return EXITS[followed.result];
+}
+
+const refused = (message: string): Followed => ({
+  result: 'denied',
+  seconds: 0,
+  sources: [{ source: 'record', state: 'denied', message }],
+});
+
+function reportsOf(args: Args): ReturnType<typeof parseTargets> {
+  const unknown = args.list('format').find((value) => !isReport(value.split('=')[0] ?? ''));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `unknown format ${JSON.stringify(unknown)}`,
+      `formats are ${Object.keys(REPORTS).join(', ')}`,
+    );
+  const reports = parseTargets(args.list('format'));
+  return reports.some(({ file }) => file === undefined) ? reports : [...reports, { format: 'text' }];
+}
+
+async function followPlan(
+  plan: Plan,
+  times: Pick<Following, 'timeoutMs' | 'graceMs'>,
+  args: Args,
+  io: Io,
+): Promise<Followed> {
+  const { change, receiver } = plan;
+  const isProved = plan.targets.length === 0 || ['server', 'state', 'ledger'].some((flag) => args.has(flag));
+  if (!isProved && args.has('trust'))
+    throw new UsageError('--trust has no effect: no statements are read', 'add --server or --state');
+  const sources: Source[] = isProved ? [await statementSource(plan, args, io)] : [];
+  try {
+    const deliverers = await deliverersOf(plan, isProved, args, io);
+    sources.push(...deliverers.sources);
+    const trigger = receiver === undefined ? deliverers.request : () => callReceiver(receiver, change);
+    return await follow({ ...times, sources, trigger }, io);
+  } finally {
+    await Promise.all(sources.map((source) => source.close()));
+  }
+}
+
+async function statementSource(
+  { change, found, cluster: name, targets }: Plan,
+  args: Args,
+  io: Io,
+): Promise<Source> {
+  const uid = found?.project.clusters?.find((enrolled) => enrolled.name === name)?.uid;
+  const cluster = { ...(name === undefined ? {} : { name }), ...(uid === undefined ? {} : { uid }) };
+  const reading = { change, found, cluster, countsDenials: targets.length === 0 };
+  return args.has('server') ? serverSource(args, reading, io) : ledgerSource(args, reading, io);
+}
+
+async function deliverersOf(
+  { targets, change: { id, revision } }: Plan,
+  isProved: boolean,
+  args: Args,
+  io: Io,
+) {
+  const nothing = async (): Promise<void> => undefined;
+  if (targets.length === 0) return { sources: [], request: nothing };
+  if (revision === undefined && !isProved)
+    throw new UsageError(
+      `record ${id} states no revision, so the status of a deliverer cannot show that this change is applied`,
+      'add --revision COMMIT, or follow the statements of the webhook too with --server or --state',
+    );
+  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
+  const { openClusterApi } = await import('../../webhook/index.ts');
+  const api = await openClusterApi({
+    ...(kubeconfig === undefined ? {} : { kubeconfig }),
+    ...(context === undefined ? {} : { context }),
+    env: io.env,
+    isInteractive: io.inIsTerminal === true,
+    now: io.now,
+  });
+  return {
+    sources: targets.map((target) => delivererSource(api, target, { revision, isProved })),
+    request: args.has('read-only') ? nothing : requesting(api, targets, io),
+  };
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** How far a change has come, according to one source. */
+export interface Progress {
+  readonly state: 'applied' | 'waiting' | 'denied' | 'partial' | 'failed';
+  /** May contain foreign text. */
+  readonly message: string;
+  /** One line for each object that was denied, is missing or is left over. */
+  readonly details?: readonly string[];
+}
+
+export const waiting = (message: string): Progress => ({ state: 'waiting', message });
+
+/** The API server puts these words before the message of a webhook. */
+const DENIAL = /admission webhook \\?"[^"\\]*\\?" denied the request/;
+
+/** Whether the message of a deliverer quotes a denial. */
+export const isDenial = (message: string): boolean => DENIAL.test(message);
+
+/** A failure that a deliverer reports in its own words. */
+export const failure = (message: string): Progress => ({
+  state: isDenial(message) ? 'denied' : 'failed',
+  message,
+});
+
+/** Revisions for a message. */
+export const shownRevisions = (revisions: readonly string[]): string =>
+  revisions.length === 0
+    ? 'no revision'
+    : `revision ${revisions.map((one) => JSON.stringify(one)).join(', ')}`;

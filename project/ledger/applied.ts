@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the statements of a ledger that tell how far a set has been applied. The caller verifies and reads them.
+import { join } from 'node:path';
+import {
+  drainJournal,
+  openReader,
+  openSearch,
+  type Row,
+  type Search,
+  type SigstoreBundle,
+  type Term,
+} from '../../attest/index.ts';
+import { APPLIED_TYPE } from '../../engine/delivery/applied.ts';
+import type { DeliveryEvent } from '../../engine/delivery/events.ts';
+import { EVENT_TYPE, readEvents } from '../../engine/delivery/statements.ts';
+import { type Awaited, deniedIds } from '../../engine/gitops/progress/ledger.ts';
+import { TERMS_VERSION, termsOf } from '../../engine/record/summary.ts';
+import { type LedgerPlace, openStoredRows } from './place.ts';
+
+/** A ledger that stays open while somebody waits. */
+export interface AppliedLedger {
+  /** The statements about a set as of now, with their proofs. Rejects with {AttestError} LEDGER_* */
+  about(awaited: Awaited): Promise<readonly SigstoreBundle[]>;
+  close(): Promise<void>;
+}
+
+/** The most statements of each sort in one answer. */
+const MOST = 20;
+
+/** Opens a ledger and its index. Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT */
+export async function openApplied(place: LedgerPlace): Promise<AppliedLedger> {
+  const rows = await openStoredRows(place);
+  const open = (file: string): Promise<Search> => openSearch({ rows, termsOf, version: TERMS_VERSION, file });
+  try {
+    const reader = await openReader(rows);
+    // A job that reads a database, or a folder of somebody else, has no place for the index.
+    const search = await open(join(place.state, 'index.sqlite3')).catch(() => open(':memory:'));
+    const about: AppliedLedger['about'] = async (awaited) => {
+      if (place.url === undefined) await drainJournal(place.state);
+      await search.catchUp();
+      const found = [...(await timelineOf(awaited, search)), ...(await denialsOf(awaited, search))];
+      return Promise.all(found.map((row) => reader.bundle(row)));
+    };
+    return { about, close: () => rows.close().finally(() => search.close()) };
+  } catch (error) {
+    await rows.close();
+    throw error;
+  }
+}
+
+const all = (terms: Readonly<Record<string, string>>): readonly (readonly Term[])[] =>
+  Object.entries(terms).map(([name, value]) => [{ name, value }]);
+
+/** The newest report of each cluster, and the events that may have outdated it. */
+async function timelineOf(awaited: Awaited, search: Search): Promise<readonly Row[]> {
+  const found = new Map<number, Row>();
+  const counts = new Map<string, number>();
+  const keep = (row: Row, sort: string, most: number): boolean => {
+    const count = counts.get(sort) ?? 0;
+    if (count === most) return false;
+    counts.set(sort, count + 1);
+    found.set(row.number, row);
+    return true;
+  };
+  let from = Date.parse(awaited.time);
+  for await (const rows of search.candidates({ terms: all({ type: APPLIED_TYPE, artefact: awaited.set }) }))
+    for (const row of rows) {
+      const report = readEvents(row.payload);
+      if (
+        report?.environment === awaited.environment &&
+        keep(row, `report ${JSON.stringify(report.cluster)}`, 2)
+      )
+        from = Math.min(from, Date.parse(report.time));
+    }
+  for await (const rows of search.candidates({ terms: all({ type: EVENT_TYPE }), from }))
+    for (const row of rows) {
+      const read = readEvents(row.payload);
+      if (read?.environment !== awaited.environment || read.snapshot !== undefined) continue;
+      const cluster = JSON.stringify(read.cluster);
+      // Any statement shows that its cluster exists, and so that an older cluster of that name was rebuilt.
+      keep(row, `newest ${cluster}`, 1);
+      if (read.events.some((event) => isAbout(event, awaited))) keep(row, `own ${cluster}`, MOST);
+      else if (read.events.some((event) => touches(event, awaited))) keep(row, `other ${cluster}`, MOST);
+    }
+  return [...found.values()].sort((a, b) => a.number - b.number);
+}
+
+const isAbout = (event: DeliveryEvent, { set, record }: Awaited): boolean =>
+  event.kind === 'revoked' ? event.record === record : 'set' in event && event.set === set;
+
+const touches = (event: DeliveryEvent, { objects }: Awaited): boolean =>
+  event.kind === 'claimed' && event.objects.some(([id]) => objects.has(id));
+
+/** The newest denial of each object of the set, unless the object was admitted afterwards. */
+async function denialsOf(awaited: Awaited, search: Search): Promise<readonly Row[]> {
+  const admissions = { phase: 'admission', environment: awaited.environment };
+  const from = Date.parse(awaited.time);
+  const known = new Set<string>();
+  const found: Row[] = [];
+  for await (const rows of search.candidates({ terms: all({ ...admissions, verdict: 'deny' }), from }))
+    for (const row of rows) {
+      const [artefact] = deniedIds(row.payload, awaited);
+      if (artefact === undefined || known.has(artefact)) continue;
+      known.add(artefact);
+      const terms = all({ ...admissions, verdict: 'allow', artefact });
+      const [allowed] = (await search.page({ terms, from, limit: 1 })).rows;
+      if ((allowed?.number ?? -1) < row.number && found.push(row) === MOST) return found;
+    }
+  return found;
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+// The statements of a webhook in a real ledger, from the search to the result.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { generateKeyPair, readSigner, signEntry } from '../../../attest/index.ts';
+import type { Args } from '../../../cli/args.ts';
+import { ledgerSource } from '../../../cli/wait/statements.ts';
+import type { Applied } from '../../../engine/delivery/applied.ts';
+import type { DeliveryEvent } from '../../../engine/delivery/events.ts';
+import { appliedStatement, eventStatements } from '../../../engine/delivery/statements.ts';
+import { DECISION_PREDICATE_TYPE } from '../../../engine/record/predicate.ts';
+import { openState } from '../../../project/ledger/state.ts';
+import { worldOf } from '../world.ts';
+
+const state = mkdtempSync(join(tmpdir(), 'countersign-wait-'));
+const [webhook, stranger] = [
+  readSigner(generateKeyPair().privateKeyPem),
+  readSigner(generateKeyPair().privateKeyPem),
+];
+const io = worldOf();
+const ledger = openState(state, webhook, io);
+afterAll(async () => {
+  await ledger.close();
+  rmSync(state, { recursive: true });
+});
+
+const [SET, NEXT, RECORD] = ['a'.repeat(64), 'b'.repeat(64), 'c'.repeat(64)];
+const [WEB, API] = ['/ConfigMap/shop/web', '/ConfigMap/shop/api'];
+const EU = { name: 'eu', uid: 'eu-1' };
+const at = (minute: number): string => new Date(Date.UTC(2026, 10, 24, 11, minute)).toISOString();
+const args: Args = {
+  positionals: [],
+  text: (name) => (name === 'state' ? state : undefined),
+  list: () => [],
+  has: () => false,
+};
+
+let count = 0;
+/** An environment of its own in the ledger. The record of its set is from minute 10. */
+function story() {
+  const environment = `production-${++count}`;
+  const append = async (statement: string, signer = webhook) =>
+    ledger.enter(await signEntry(Buffer.from(statement), signer));
+  const happens = (event: DeliveryEvent, cluster = EU) =>
+    append(eventStatements([event], { environment, cluster, time: event.time })[0] ?? '');
+  return {
+    happens,
+    starts: (minute: number) =>
+      happens({
+        kind: 'started',
+        set: SET,
+        record: RECORD,
+        how: 'applied',
+        approvedAt: at(10),
+        time: at(minute),
+      }),
+    reports: (minute: number, more: Partial<Applied> = {}, signer = webhook) => {
+      const lists = {
+        missing: [],
+        extra: [],
+        unseen: [],
+        counts: { objects: 1, missing: 0, extra: 0, unseen: 0 },
+      };
+      const about = { environment, cluster: EU, time: at(minute), record: { sha256: RECORD } };
+      return append(appliedStatement(SET, { ...about, status: 'complete', ...lists, ...more }), signer);
+    },
+    admits: (minute: number, verdict: string, id = WEB) => {
+      const findings = [{ rule: 'delivery.content', result: 'fail' }];
+      const about = { id: 'd1', phase: 'admission', verdict, time: at(minute), scope: { environment } };
+      const predicate = { ...about, set: { objects: [{ id }] }, findings, requester: { id: 'carol' } };
+      const head = { _type: 'https://in-toto.io/Statement/v1', subject: [{ digest: { sha256: NEXT } }] };
+      return append(JSON.stringify({ ...head, predicateType: DECISION_PREDICATE_TYPE, predicate }));
+    },
+    async seen(cluster: Applied['cluster'] = {}, countsDenials = true) {
+      const change = {
+        ...{ environment, set: SET, record: RECORD, time: at(10), objects: new Map([[WEB, 'approved']]) },
+        ...{ id: 'r1', listing: '', revision: undefined, refusal: undefined, files: undefined },
+      };
+      const source = await ledgerSource(args, { change, cluster, countsDenials, found: undefined }, io);
+      const { state, message, details = [] } = await source.look().finally(() => source.close());
+      return [`${state}: ${message}`, ...details].join('\n');
+    },
+  };
+}
+
+const NOTHING = 'waiting: no object of the set has arrived';
+const COMPLETE = 'applied: complete, with 1 of 1 objects seen';
+
+describe('the statements about a set', () => {
+  it('lead from nothing over partial to complete', async () => {
+    const { seen, starts, reports } = story();
+    expect(await seen()).toBe(NOTHING);
+    await starts(11);
+    expect(await seen()).toBe('waiting: some objects have arrived');
+    await reports(21, {
+      status: 'partial',
+      missing: [WEB],
+      counts: { objects: 1, missing: 1, extra: 0, unseen: 0 },
+    });
+    expect(await seen()).toBe(`partial: objects: 1, missing: 1, left over: 0\nmissing: ${WEB}`);
+    await reports(22);
+    expect(await seen()).toBe(COMPLETE);
+  });
+
+  it('stop counting when the set is replaced, until a rollback is complete', async () => {
+    const { seen, starts, reports, happens } = story();
+    await Promise.all([starts(11), reports(12)]);
+    await happens({ kind: 'replaced', set: SET, by: NEXT, approvedAt: at(13), time: at(14) });
+    expect(await seen()).toBe(`waiting: set sha256:${NEXT} replaced this set at ${at(14)}`);
+    await starts(15);
+    expect(await seen()).toBe('waiting: some objects have arrived');
+    await reports(16);
+    expect(await seen()).toBe(COMPLETE);
+  });
+
+  it('count for a newer record of the same set, until another set changes one of its objects', async () => {
+    const { seen, starts, reports, happens } = story();
+    const claims = (id: string) =>
+      happens({ kind: 'claimed', set: NEXT, objects: [[id, 'other']], approvedAt: at(3), time: at(4) });
+    await Promise.all([starts(1), reports(2), claims(API)]);
+    expect(await seen()).toBe(COMPLETE);
+    await claims(WEB);
+    expect(await seen()).toBe(`waiting: set sha256:${NEXT} changed ${WEB} at ${at(4)}`);
+  });
+
+  it('count only in their own cluster, and not after it was rebuilt', async () => {
+    const { seen, reports, happens } = story();
+    await reports(12);
+    const others = [await seen({ name: 'us' }), await seen({ name: 'eu', uid: 'eu-2' })];
+    expect([await seen(EU), ...others]).toEqual([COMPLETE, NOTHING, NOTHING]);
+    await happens({ kind: 'enrolled', time: at(13) }, { name: 'eu', uid: 'eu-2' });
+    expect(await seen({ name: 'eu' })).toBe(NOTHING);
+    await reports(14, { cluster: { name: 'us', uid: 'us-1' } });
+    await expect(seen()).rejects.toThrow('the environment runs in several clusters');
+  });
+
+  it('say denied after a revocation', async () => {
+    const { seen, reports, happens } = story();
+    await reports(12);
+    await happens({ kind: 'revoked', record: RECORD, message: 'bob revoked it', time: at(13) });
+    expect(await seen()).toBe('denied: the record no longer counts: bob revoked it');
+  });
+
+  it('say denied for an object of the set, between its record and its admission', async () => {
+    const { seen, admits } = story();
+    await Promise.all([admits(9, 'deny'), admits(11, 'deny', API)]);
+    expect(await seen()).toBe(NOTHING);
+    await admits(12, 'deny');
+    expect(await seen()).toBe(
+      `denied: the webhook has denied an object of the set\n${WEB} by carol [delivery.content]: countersign explain d1`,
+    );
+    expect(await seen({}, false)).toBe(NOTHING);
+    await admits(13, 'allow');
+    expect(await seen()).toBe(NOTHING);
+  });
+
+  it('are an error if another key has signed one', async () => {
+    const { seen, reports } = story();
+    await reports(12, {}, stranger);
+    await expect(seen()).rejects.toMatchObject({ code: 'SERVER_ANSWER' });
+  });
+});
