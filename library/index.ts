@@ -3,15 +3,28 @@
 // Nothing happens at import: each function loads its code when it is first called. No function reads arguments, environment variables or
 // standard input, prints, or ends the process.
 import type { Decision } from '../engine/decide/decision.ts';
+import type { ComparedObject, CompareOptions, Comparison, Difference } from './comparison.ts';
 import { answering } from './error.ts';
 import type { CheckOptions, Server, ServerOptions, Verification, VerifyOptions } from './options.ts';
 
+export type { Mutations, Tool } from '../engine/context/delivery.ts';
 export type { PolicyReference, Verdict } from '../engine/decide/decision.ts';
 export type { Finding, FindingObject, Severity } from '../engine/decide/finding.ts';
 export type { Location, Problem } from '../engine/error.ts';
 export { CountersignError, type ErrorCode } from './error.ts';
 export type { Check, Decided, Manifest } from './options.ts';
-export type { CheckOptions, Decision, Server, ServerOptions, Verification, VerifyOptions };
+export type {
+  CheckOptions,
+  ComparedObject,
+  CompareOptions,
+  Comparison,
+  Decision,
+  Difference,
+  Server,
+  ServerOptions,
+  Verification,
+  VerifyOptions,
+};
 
 /**
  * Judges manifests and returns the Decision. It is the one that `countersign check` makes for the same manifests, policies and time.
@@ -26,6 +39,13 @@ export const check = (options: CheckOptions): Promise<Decision> =>
  */
 export const verifyRecord = (options: VerifyOptions): Promise<Verification> =>
   answering(async () => (await import('./verify.ts')).verifyOffline(options));
+
+/**
+ * Compares objects with approved ones by their meaning, as the webhook does in a protected environment.
+ * A difference is an answer. Rejects with {@link CountersignError} if there is none.
+ */
+export const compare = (options: CompareOptions): Promise<Comparison> =>
+  answering(async () => (await import('./compare.ts')).compareManifests(options));
 
 /** Starts the admission webhook, and resolves when it answers. Rejects with {@link CountersignError} if it cannot start. */
 export const openServer = (options: ServerOptions): Promise<Server> =>

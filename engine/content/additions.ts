@@ -108,6 +108,8 @@ export function isHarmless(gap: Gap, steps: Steps, pod: unknown, template: unkno
   // The admission plugin AlwaysPullImages makes this change.
   if (steps.at(-1) === 'imagePullPolicy' && gap.given === 'Always') return true;
   if (gap.approved !== undefined || gap.isRepeated) return false;
+  // A newer cluster may give pods a default that the built-in types lack, and that must not keep pods from starting.
+  if (gap.shape.unknownAfter !== undefined) return true;
   return ROWS.some(
     ({ pattern, allows }) =>
       isBelow(steps, pattern) &&

@@ -8,6 +8,7 @@ import { kindNameOf } from './free.ts';
 import { type Gap, isBelow, isSameJson, patternOf, type Steps, valueAt } from './gap.ts';
 import { isAddedByAdmission } from './owned.ts';
 import { isDefaultToleration, isFromAnnotation, isLabelKeyTerm, isTokenMount, isTokenVolume } from './pod.ts';
+import { ipFamilyPolicyOf } from './versions.ts';
 
 /** A value that only the given object has. */
 export interface Added {
@@ -20,8 +21,6 @@ export interface Added {
 }
 
 const spec = (object: unknown, key: string): unknown => at(object, 'spec', key);
-const isBare = (service: unknown): boolean =>
-  spec(service, 'clusterIP') === 'None' && spec(service, 'selector') === undefined;
 const isAddress = (value: unknown): boolean => typeof value === 'string' && isIP(value) !== 0;
 
 /** Whether a value is one that the server could have assigned. */
@@ -37,7 +36,7 @@ export const CHECKS: Readonly<Record<string, (added: Added) => boolean>> = {
   // `None` would make the Service headless.
   address: ({ value }) => isAddress(value),
   addresses: ({ value, object }) => isAddress(value) || value === spec(object, 'clusterIP'),
-  'ip-family-policy': ({ value, object }) => value === (isBare(object) ? 'RequireDualStack' : 'SingleStack'),
+  'ip-family-policy': ({ value, object }) => value === ipFamilyPolicyOf(object),
   'node-port': ({ object }) => spec(object, 'allocateLoadBalancerNodePorts') !== false,
   'cpu-target': ({ value }) => value === 80,
   'namespace-finalizer': ({ value }) => value === 'kubernetes',
@@ -55,10 +54,19 @@ export const CHECKS: Readonly<Record<string, (added: Added) => boolean>> = {
     isFromAnnotation(object, steps, at(object, 'metadata', 'annotations')),
 };
 
+/** Fields that the API server of the table does not show: a selector before Kubernetes 1.27, and the `extra` of users that have one. */
+const ELSEWHERE: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'batch/Job': { '/spec/selector/matchLabels/controller-uid': 'own-uid' },
+  'certificates.k8s.io/CertificateSigningRequest': { '/spec/extra/*/*': 'any' },
+};
+
 const FIELDS = new Map(
   Object.entries(table.kinds).map(([kind, fields]) => [
     kind,
-    Object.entries<string>(fields).map(([pointer, check]) => ({ pattern: patternOf(pointer), check })),
+    Object.entries<string>({ ...fields, ...ELSEWHERE[kind] }).map(([pointer, check]) => ({
+      pattern: patternOf(pointer),
+      check,
+    })),
   ]),
 );
 
@@ -69,6 +77,8 @@ export function isAssigned(
   isNew: boolean,
 ): boolean {
   if (approved !== undefined || isRepeated) return false;
-  const field = FIELDS.get(kindNameOf(object))?.find(({ pattern }) => isBelow(steps, pattern));
+  const field = FIELDS.get(kindNameOf(object))?.find(
+    ({ pattern }) => pattern.length === steps.length && isBelow(steps, pattern),
+  );
   return field !== undefined && CHECKS[field.check]?.({ value: given, steps, object, isNew }) === true;
 }

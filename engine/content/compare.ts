@@ -6,7 +6,7 @@ import type { Mutations } from '../context/delivery.ts';
 import { pointerOf } from '../schema/reading.ts';
 import { groupOf } from '../schema/table.ts';
 import { isAssigned } from './assigned.ts';
-import { customShape, type Definition, type Definitions, pruned, withDefaults } from './custom.ts';
+import { customShape, type Definition, type Definitions, pruned, versionOf, withDefaults } from './custom.ts';
 import type { Expected } from './expected.ts';
 import { contentOf, isFree, kindNameOf } from './free.ts';
 import { type Difference, differenceOf, exactValueOf, type Gap, valueAt } from './gap.ts';
@@ -85,8 +85,6 @@ function formsOf(
   return defaulted['apiVersion'] === apiVersion ? [{ approved: defaulted, shape: UNDEFINED_KIND }] : [];
 }
 
-const versionOf = (apiVersion: unknown): string => String(apiVersion).replace(/^.*\//, '');
-
 /** The forms by schema and approved object. A changed definition has new schemas. */
 const forms = new WeakMap<Members, WeakMap<Members, Form>>();
 
@@ -111,6 +109,8 @@ function compareWith({ approved, shape }: Form, expected: Expected, request: Con
   const object = exactValueOf(request.given);
   const stored = old === undefined ? NOT_STORED : exactValueOf(old);
   const isSecret = kindNameOf(object) === 'Secret';
+  // A field that another API version lacks is lost through the client's choice, not through the cluster.
+  const isSameVersion = expected.stated['apiVersion'] === request.given.value['apiVersion'];
   const open = gapsOf({ approved: contentOf(approved), given: contentOf(object), stored }, shape).filter(
     (gap) =>
       !(
@@ -120,7 +120,7 @@ function compareWith({ approved, shape }: Form, expected: Expected, request: Con
         isAssigned(gap, object, old === undefined) ||
         isUnusedDefault(gap, expected) ||
         isNeutral(gap, object) ||
-        isDropped(gap, expected.minor) ||
+        (isSameVersion && isDropped(gap, expected.minor)) ||
         isOpenNamespace(gap) ||
         (shape === UNDEFINED_KIND && gap.approved === null && gap.given === undefined)
       ),

@@ -51,6 +51,9 @@ function reduced(schema: Members): Members {
   };
 }
 
+/** The part of an apiVersion after the slash. */
+export const versionOf = (apiVersion: unknown): string => String(apiVersion).replace(/^.*\//, '');
+
 const memberSchema = (schema: unknown, key: string): unknown =>
   at(schema, 'properties', key) ?? at(schema, 'additionalProperties');
 

@@ -81,7 +81,8 @@ function secretOf(secret: Members): Members {
   return { ...rest, data: Object.fromEntries(keys.map((key) => [key, ANY_VALUE])) };
 }
 
-async function defaultedOf(stated: Members, toolchain: string): Promise<Members | undefined> {
+/** An object with the defaults of its built-in kind. A custom kind stays as it is. Undefined if Kubernetes cannot read the object. */
+export async function defaultedOf(stated: Members, toolchain: string): Promise<Members | undefined> {
   const [named, kind] = [textAt(stated, 'apiVersion'), textAt(stated, 'kind')];
   if (named === undefined || kind === undefined) return undefined;
   const apiVersion = servedVersionOf(named);
@@ -98,9 +99,9 @@ function withUnknown(defaulted: unknown, stated: unknown, shape: Shape): unknown
   if (Array.isArray(defaulted) && Array.isArray(stated))
     return defaulted.map((item, index) => withUnknown(item, stated[index], shape.below('')));
   if (!isRecord(defaulted) || !isRecord(stated)) return defaulted;
-  const entries = Object.keys({ ...defaulted, ...stated }).map((key) => [
-    key,
-    withUnknown(at(defaulted, key), at(stated, key), shape.below(key)),
-  ]);
+  const entries = Object.keys({ ...defaulted, ...stated })
+    // The default of a time is the time of the request, which the program does not know.
+    .filter((key) => shape.below(key).type !== 'time' || at(stated, key) !== undefined)
+    .map((key) => [key, withUnknown(at(defaulted, key), at(stated, key), shape.below(key))]);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }

@@ -5,6 +5,8 @@
 // - `walk` finds every gap between two objects, with `shape` and `lists`.
 // - `compare` drops the gaps that `free`, `mutations`, `assigned` or `versions` excuse. The others are differences.
 // - `template` compares the objects that controllers make with their templates, with `additions`.
+
+export { asAdmitted } from './admitted.ts';
 export { type Comparison, type ContentRequest, changesOf, compareContent } from './compare.ts';
 export { type Definition, type Definitions, definitionOf } from './custom.ts';
 export { type Expected, type ExpectOptions, expectObjects } from './expected.ts';

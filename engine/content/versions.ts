@@ -34,6 +34,12 @@ export function inVersion(object: Members, apiVersion: string): Members | undefi
   return isPlain ? { ...object, spec: { ...rest, targetCPUUtilizationPercentage: percent } } : object;
 }
 
+/** The policy that the server gives to a Service that states none. */
+export const ipFamilyPolicyOf = (service: unknown): string =>
+  at(service, 'spec', 'clusterIP') === 'None' && at(service, 'spec', 'selector') === undefined
+    ? 'RequireDualStack'
+    : 'SingleStack';
+
 /** The place of a gap, with its neighbours in the given object. */
 interface Place {
   readonly value: unknown;
@@ -64,6 +70,9 @@ const NEUTRAL: ReadonlyMap<string, (place: Place) => boolean> = new Map([
   ['spec/persistentVolumeClaimRetentionPolicy', is({ whenDeleted: 'Retain', whenScaled: 'Retain' })],
   ['spec/internalTrafficPolicy', is('Cluster')],
   ['spec/externalTrafficPolicy', is('Cluster')],
+  ['spec/ipFamilyPolicy', ({ value, above }) => value === ipFamilyPolicyOf(above(2))],
+  ['spec/serviceAccount', is('default')],
+  ['spec/serviceAccountName', is('default')],
   ['spec/seLinuxMount', is(false)],
   ['spec/preventPodSchedulingIfMissing', is(false)],
   ['spec/enableServiceLinks', is(true)],

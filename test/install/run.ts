@@ -99,7 +99,7 @@ function tryLibrary(folder: string): void {
     '--disable-warning=ExperimentalWarning',
     'consumer.ts',
   ]);
-  say('library: check, verifyRecord and openServer', status === 0, text);
+  say('library: check, verifyRecord, compare and openServer', status === 0, text);
 }
 
 /** Starts the launcher where the packaged Node.js is missing, with a Node.js that says it is old. */

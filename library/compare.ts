@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+import {
+  asAdmitted,
+  compareContent,
+  type Definitions,
+  definitionOf,
+  expectObjects,
+  marksOf,
+} from '../engine/content/index.ts';
+import { bytewise, objectId } from '../engine/decide/finding.ts';
+import { EngineError } from '../engine/error.ts';
+import type { Document } from '../engine/manifest/index.ts';
+import { inNamespace, scopesOf } from '../engine/record/listable.ts';
+import { normalFormOf } from '../engine/record/normal.ts';
+import { objectOf } from '../engine/record/set.ts';
+import { isDefinition } from '../engine/schema/index.ts';
+import { objectsIn } from '../project/discover/documents.ts';
+import { readAll } from '../project/discover/paths.ts';
+import { withReading } from '../project/discover/reading.ts';
+import { findInstallation } from '../project/installation.ts';
+import { UsageError } from '../project/usage.ts';
+import type { ComparedObject, CompareOptions, Comparison } from './comparison.ts';
+import { hostOf } from './host.ts';
+import { givenOf, readingOf } from './manifests.ts';
+import type { Manifest } from './options.ts';
+
+const TOOLS: readonly unknown[] = ['flux', 'argo-cd', 'helm', 'kubectl'];
+
+/** Refuses options that would otherwise allow more than they say. */
+function refuseUnusable({ tools = [], kubernetes, mutations }: CompareOptions): void {
+  const tool = tools.find((one) => !TOOLS.includes(one));
+  if (tool !== undefined)
+    throw new UsageError(`unknown tool ${JSON.stringify(tool)}`, `use one of ${TOOLS.join(', ')}`);
+  if (kubernetes !== undefined && !/^v?1\.\d+/.test(kubernetes))
+    throw new UsageError(
+      `${JSON.stringify(kubernetes)} must be a version of Kubernetes`,
+      'write it like "1.34"',
+    );
+  const path = mutations?.paths?.find((one) => !one.startsWith('/'));
+  if (path !== undefined)
+    throw new UsageError(
+      `the path ${JSON.stringify(path)} must start with "/"`,
+      'write it like "/spec/replicas"',
+    );
+}
+
+function read(manifests: readonly Manifest[], options: CompareOptions): Promise<readonly Document[]> {
+  const frame = readingOf(options, { host: hostOf({}), found: undefined, environment: undefined });
+  return withReading({ ...frame, mayLack: false }, async ({ looking, reading }) => {
+    const { documents, unread } = objectsIn(
+      await readAll(givenOf(manifests), looking, reading),
+      reading.reader,
+    );
+    const [fault] = unread;
+    if (fault !== undefined) throw fault;
+    return documents;
+  });
+}
+
+function byId(documents: readonly Document[]): ReadonlyMap<string, Document> {
+  const found = new Map<string, Document>();
+  for (const document of documents) {
+    const id = objectId(objectOf(document));
+    const location = { file: document.file, line: document.line, column: 1 };
+    if (document.id === undefined)
+      throw new EngineError('INPUT_SHAPE', 'only Kubernetes objects can be compared', {
+        hint: 'give the object an apiVersion, a kind and a name',
+        location,
+      });
+    if (found.has(id))
+      throw new EngineError(
+        'INPUT_DUPLICATE_OBJECT',
+        `object ${JSON.stringify(id)} is in the set more than once`,
+        {
+          hint: 'remove one of them',
+          location,
+        },
+      );
+    found.set(id, document);
+  }
+  return found;
+}
+
+function definitionsIn(documents: readonly Document[]): Definitions {
+  const all = documents.filter(isDefinition).flatMap(({ value }) => definitionOf(value) ?? []);
+  return (group, kind) => all.find((one) => one.group === group && one.kind === kind);
+}
+
+export async function compareManifests(options: CompareOptions): Promise<Comparison> {
+  refuseUnusable(options);
+  const { namespace = 'default', kubernetes, tools = [], mutations = {} } = options;
+  const { toolchain } = findInstallation();
+  const optional = (manifests: readonly Manifest[] = []) =>
+    manifests.length === 0 ? [] : read(manifests, options);
+  const documents = await read(options.approved, options);
+  const defining = [...documents, ...(await optional(options.definitions))];
+  const [scopes, definitions] = [scopesOf(defining), definitionsIn(defining)];
+  const placed = (list: readonly Document[]) =>
+    byId(inNamespace(list, namespace, (id) => scopes(id) ?? true));
+  const approved = placed(documents);
+  const given = placed(await read(options.given, options));
+  const stored = placed(await optional(options.stored));
+  const prepared = await expectObjects([...approved.values()].map(normalFormOf), { toolchain, kubernetes });
+  const expected = new Map([...approved.keys()].map((id, index) => [id, prepared[index]]));
+  const admitted = (document: Document | undefined) =>
+    document && asAdmitted(document.json, toolchain, definitions);
+
+  async function compareOne(id: string): Promise<ComparedObject> {
+    const [one, object] = [expected.get(id), await admitted(given.get(id))];
+    if (one === undefined || object === undefined)
+      return { id, result: one === undefined ? 'unapproved' : 'missing', differences: [], kept: [] };
+    const request = { given: object, old: await admitted(stored.get(id)), definitions };
+    const compared = compareContent(one, { ...request, mutations: [mutations, marksOf(tools)] });
+    return { id, result: compared.differences.length === 0 ? 'same' : 'different', ...compared };
+  }
+
+  const objects = await Promise.all(
+    [...new Set([...approved.keys(), ...given.keys()])].sort(bytewise).map(compareOne),
+  );
+  return { same: objects.length > 0 && objects.every(({ result }) => result === 'same'), objects };
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { exactText } from '../../engine/record/canonical.ts';
+import { endDefaulting } from '../../engine/toolchain/defaulting.ts';
+import { type CompareOptions, compare } from '../../library/index.ts';
+import { runs } from '../cases.ts';
+import { TOOLCHAIN } from '../engine/content/objects.ts';
+import { diceOf, setOf, WIDGETS } from '../engine/content/sets.ts';
+import { changed, changesIn, respelled, textOf } from '../engine/content/variants.ts';
+
+afterAll(() => endDefaulting(TOOLCHAIN));
+
+const file = (content: string) => [{ name: 'objects.yaml', content }];
+const map = (name: string, rest = 'data: {a: b}', labels = '{}'): string =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, labels: ${labels}}\n${rest}\n`;
+
+describe('compare', () => {
+  it('gives each object its result', async () => {
+    const approved = file([map('a'), map('b'), map('c')].join('---\n'));
+    const given = file(
+      [map('d'), map('b', 'data: {a: c}'), map('a', 'data: {a: b}\nbinaryData: {}')].join('---\n'),
+    );
+    const none = { differences: [], kept: [] };
+    expect(await compare({ approved, given, namespace: 'shop' })).toEqual({
+      same: false,
+      objects: [
+        { id: '/ConfigMap/shop/a', result: 'same', ...none },
+        {
+          id: '/ConfigMap/shop/b',
+          result: 'different',
+          differences: [{ path: '/data/a', approved: '"b"', given: '"c"' }],
+          kept: [],
+        },
+        { id: '/ConfigMap/shop/c', result: 'missing', ...none },
+        { id: '/ConfigMap/shop/d', result: 'unapproved', ...none },
+      ],
+    });
+  }, 120_000);
+
+  it('allows marks, mutations and stored values only if they are named', async () => {
+    const marked = file(map('a', 'data: {a: b}', '{app.kubernetes.io/managed-by: Helm}'));
+    const options: readonly Partial<CompareOptions>[] = [
+      {},
+      { tools: ['helm'] },
+      { mutations: { labels: ['app.*'] } },
+      { stored: marked },
+    ];
+    const results = await Promise.all(
+      options.map((more) => compare({ approved: file(map('a')), given: marked, ...more })),
+    );
+    expect(results.map(({ same }) => same)).toEqual([false, true, true, true]);
+  });
+
+  it.each<readonly [string, string, object]>([
+    ['no approved manifests', 'USAGE', { approved: [] }],
+    ['an unknown tool', 'USAGE', { tools: ['argo'] }],
+    ['a path without a slash', 'USAGE', { mutations: { paths: ['spec'] } }],
+    ['a version that is none', 'USAGE', { kubernetes: 'latest' }],
+    ['a file that is missing', 'INPUT_UNREADABLE', { given: ['gone.yaml'] }],
+    ['a document that is no object', 'INPUT_SHAPE', { given: file('a: b') }],
+    ['two objects with one id', 'INPUT_DUPLICATE_OBJECT', { given: file(`${map('a')}---\n${map('a', '')}`) }],
+  ])('rejects %s with %s', async (_, code, options) => {
+    await expect(
+      compare({ approved: file(map('a')), given: file(map('a')), ...options }),
+    ).rejects.toMatchObject({ code });
+  });
+
+  const count = runs(8, 1000);
+  it(`allows another spelling and denies a single change of ${count} generated sets`, async () => {
+    const definitions = file(JSON.stringify(WIDGETS));
+    const wrong: string[] = [];
+    for (let seed = 0; seed < count; seed++) {
+      const dice = diceOf(`library ${seed}`);
+      const set = setOf(dice, 'web');
+      const spelled = (objects: readonly unknown[]) =>
+        file(
+          textOf(
+            objects.map((one) => respelled(one, dice)),
+            dice,
+          ),
+        );
+      const approved = spelled(set);
+      const same = await compare({ approved, given: spelled(dice.shuffled(set)), definitions });
+      if (!same.same) wrong.push(`set ${seed} is denied: ${JSON.stringify(same.objects)}`);
+      const target = dice.one(set);
+      const change = dice.one(changesIn(target));
+      const given = spelled(set.map((one) => (one === target ? changed(one, change) : one)));
+      const results = (await compare({ approved, given, definitions })).objects
+        .map(({ result }) => result)
+        .sort();
+      if (results.join() !== 'different,same,same')
+        wrong.push(`set ${seed} with ${exactText(change.pointer)}: ${results}`);
+    }
+    expect(wrong).toEqual([]);
+  }, 900_000);
+});
