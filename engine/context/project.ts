@@ -15,6 +15,7 @@ import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
 import { type Forge, type LoginRule, type Person, peopleFaults, type WaiverRule } from './people.ts';
 import { validate } from './project.validate.js';
+import { recordSourceFaults } from './record_sources.ts';
 import { retentionFaults } from './retention.ts';
 import { faultsBy } from './schema.ts';
 import type {
@@ -157,6 +158,7 @@ function refuseMalformed(stated: Stated, source: Source, document: Document): vo
     ...exemptionFaults(stated),
     ...selectorFaults(stated),
     ...inventoryFaults(stated),
+    ...recordSourceFaults(stated),
     ...actorFaults(stated),
   ].map(({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }));
   if (problems.length > 0)

@@ -136,7 +136,11 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
         repeat(review, EVERY_MS, signal),
         ...frame.sources.map((source) => repeat(() => poll(source), source.everyMs, signal)),
       ];
-      await Promise.race([Promise.all(firsts), wait(FIRST_MS, undefined, { ref: false })]);
+      // A statement from one source may have put the bundles of another out of date.
+      const settled = Promise.all(firsts).then(async () => {
+        while (!signal.aborted && (await review().catch(() => false)));
+      });
+      await Promise.race([settled, wait(FIRST_MS, undefined, { ref: false })]);
     },
     close: async () => {
       isClosed = true;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Polls one source: lists it, and reads the entries that are new. A source that fails keeps its last entries.
-import { AttestError } from '../../attest/error.ts';
 import { at } from '../../attest/members.ts';
 import { type Item, type ItemId, itemIdOf, itemName } from '../../project/changes/items.ts';
 import type { Entry, Store } from '../../project/changes/stores/index.ts';
@@ -142,10 +141,10 @@ function seenIn(saved: unknown): Map<string, Taken> {
 }
 
 /** Whether the source failed, and not the content of one entry. */
-const isOutage = (error: unknown): boolean =>
-  error instanceof AttestError &&
-  /^(?:REGISTRY|LEDGER)_/.test(error.code) &&
-  error.code !== 'REGISTRY_CONTENT';
+function isOutage(error: unknown): boolean {
+  const { code } = failureOf(error);
+  return code === 'INPUT_UNREADABLE' || (/^(?:REGISTRY|LEDGER)_/.test(code) && code !== 'REGISTRY_CONTENT');
+}
 
 /** The message of one of Countersign's own errors. Other errors may quote content, so their message is left out. */
 export const reasonOf = (error: unknown): string =>

@@ -65,7 +65,9 @@ async function serve(
   const manifest = /^\/v2\/(.+)\/manifests\/([^?]+)$/.exec(url);
   const blob = /^\/v2\/.+\/blobs\/(sha256:[0-9a-f]+)$/.exec(url)?.[1];
   const upload = /^\/upload\?digest=(.+)$/.exec(url)?.[1];
-  if (manifest !== null)
+  const listed = /^\/v2\/(.+)\/tags\/list/.exec(url)?.[1];
+  if (listed !== undefined) answer(response, tagsOf(registry, listed));
+  else if (manifest !== null)
     answerManifest(registry, { method, body, name: `${manifest[1]}:${manifest[2]}` }, response);
   else if (blob !== undefined) answer(response, registry.blobs.get(blob));
   else if (upload !== undefined) {
@@ -73,6 +75,12 @@ async function serve(
     response.writeHead(201).end();
   } else if (url.endsWith('/blobs/uploads/')) response.writeHead(202, { location: '/upload' }).end();
   else response.writeHead(404).end();
+}
+
+function tagsOf({ manifests }: FakeRegistry, name: string): Buffer | undefined {
+  const names = [...manifests.keys()].filter((key) => key.startsWith(`${name}:`));
+  const tags = names.map((key) => key.slice(name.length + 1)).filter((tag) => !tag.startsWith('sha256:'));
+  return names.length === 0 ? undefined : Buffer.from(JSON.stringify({ name, tags }));
 }
 
 function answerManifest(
