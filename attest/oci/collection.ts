@@ -60,18 +60,20 @@ const withoutOpenMirrors = (access: RegistryAccess): RegistryAccess => ({
 /** Keeps one login for many requests, and logs in again when its token has expired. */
 function renewing(open: () => Repository): (path: string, wanted: Wanted) => Promise<Read> {
   let working: Repository | undefined;
-  return async (path, wanted) => {
-    const earlier = working;
-    const repository = earlier ?? open();
+  const isRefused = ({ answer: { status } }: Read): boolean => status === 401 || status === 403;
+  async function attempt(repository: Repository, path: string, wanted: Wanted): Promise<Read> {
     try {
       const read = await repository.get(path, wanted);
-      const isRefused = read.answer.status === 401 || read.answer.status === 403;
-      working = isRefused ? undefined : repository;
-      return isRefused && earlier !== undefined ? await open().get(path, wanted) : read;
+      working = isRefused(read) ? undefined : repository;
+      return read;
     } catch (error) {
       working = undefined;
       throw error;
     }
+  }
+  return async (path, wanted) => {
+    const read = working && (await attempt(working, path, wanted));
+    return read === undefined || isRefused(read) ? attempt(open(), path, wanted) : read;
   };
 }
 
