@@ -49,6 +49,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'send a change, a statement or the Project to clusters',
     load: async () => (await import('./publish/publish.ts')).publish,
   },
+  adopt: {
+    task: 'clusters',
+    summary: 'propose what runs as the first set to approve',
+    load: async () => (await import('./adopt/adopt.ts')).adopt,
+  },
   serve: {
     task: 'clusters',
     summary: 'serve the Kubernetes webhook',
@@ -193,6 +198,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     task: 'records',
     summary: 'check a signed record offline',
     load: async () => (await import('./verify/record.ts')).verifyRecordVerb,
+  },
+  'verify change': {
+    task: 'records',
+    summary: 'check a change bundle offline',
+    load: async () => (await import('./verify/change.ts')).verifyChangeVerb,
   },
   'verify report': {
     task: 'records',

@@ -24,11 +24,12 @@
 // - `audit/` judges the running objects in the background, and `inventory/` watches the objects that rules read as `data.inventory`.
 // - `placing/` finds the environment of a namespace by its labels or a list. `lineage/` reads the owners of objects that controllers create.
 // - `monitoring/` connects a server to `readiness/`, Kubernetes `events/` and `traces/`.
-// - `diagnosis/` examines a webhook in its cluster, for `doctor`.
+// - `diagnosis/` examines a webhook in its cluster, for `doctor`. `adoption/` reads what runs there, for `adopt`.
 // - `certificate.ts` stores a CA and a certificate in the state folder.
 // - `configuration/` models the webhook configuration. `manifest.ts` prints it, and `registration/` keeps it current in the cluster.
 export { type JudgingThreads, openThreads, type ThreadsOptions } from './admission/threads.ts';
 export { warmUp } from './admission/warm.ts';
+export { type Adopted, openAdoption } from './adoption/index.ts';
 export { ensureCertificate, type ServingCertificate } from './certificate.ts';
 export { type Checking, type CheckParts, type CheckService, openChecking } from './checking/index.ts';
 export { openChecks } from './checking/service.ts';

@@ -18,7 +18,7 @@ import { type ExitCode, exitOf, UsageError } from '../exit.ts';
 import { FAIL_ON_FLAG, failOnOf } from '../flags/fail_on.ts';
 import { explained, LAYOUT_FLAGS, layoutOf } from '../flags/layout.ts';
 import { POSTGRES_FLAG } from '../flags/ledger.ts';
-import { environmentOf } from '../flags/project.ts';
+import { environmentOf, refuseOtherCluster } from '../flags/project.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { hostOf, type Io } from '../io.ts';
 import { writeReports } from '../output/report.ts';
@@ -128,20 +128,6 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     });
   if (format === 'json') io.out(`${jsonText(decisions, 2)}\n`);
   return highest;
-}
-
-/** A namespace of the same name may belong to another environment in another cluster. Only the user knows which cluster this is. */
-function refuseOtherCluster(cluster: string | undefined, environment: Environment | undefined): void {
-  if (cluster === environment?.cluster) return;
-  throw environment?.cluster === undefined
-    ? new UsageError(
-        '--cluster has no effect: the environment belongs to no particular cluster',
-        'leave it out',
-      )
-    : new UsageError(
-        `environment ${JSON.stringify(environment.name)} belongs to cluster ${JSON.stringify(environment.cluster)}`,
-        `if the kubeconfig reaches that cluster, pass --cluster ${environment.cluster}`,
-      );
 }
 
 interface AuditRun {

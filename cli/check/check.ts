@@ -4,7 +4,7 @@ import { type StatedChange, withStated } from '../../engine/review/stated.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
-import { type Args, about, type Verb } from '../args.ts';
+import { type Args, about, excluding, type Verb } from '../args.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FAIL_ON_FLAG, failOnOf } from '../flags/fail_on.ts';
@@ -18,6 +18,7 @@ import { SEARCH_FLAGS } from '../flags/search.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { VERSION_FLAGS } from '../flags/version.ts';
 import { WATCH_FLAG } from '../flags/watch.ts';
+import { DELETE_FLAG } from '../inputs/deletes.ts';
 import { SERVER_FLAGS, TOKEN_FLAG, tokensOf } from '../inputs/proved.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import { SCHEMA_FLAGS } from '../inputs/schema.ts';
@@ -104,7 +105,10 @@ export const check: Verb = {
       help: "folder of the ledger and of the bundle versions that were used (default .countersign, or the Project's ledger)",
     },
     ...about('people', PEOPLE_FLAGS),
-    ...about('changes for protected environments', CHANGE_FLAGS),
+    ...about('changes for protected environments', {
+      ...CHANGE_FLAGS,
+      ...excluding('against', excluding('fix', DELETE_FLAG)),
+    }),
     ...VERSION_FLAGS,
     ...about('charts, overlays and GitOps sources', RENDER_FLAGS),
     ...about('bundles of policies', { ...BUNDLE_FLAGS, ...REGISTRY_FLAGS }),
@@ -126,7 +130,7 @@ function run(args: Args, io: Io): Promise<ExitCode> {
 async function answer(args: Args, io: Io, targets: readonly Target[]): Promise<ExitCode> {
   const failOn = failOnOf(args);
   layoutOf(args, () => []); // reports a wrong value before anything is read
-  if (args.positionals.length === 0 && !args.has('from')) sayUnreadInput(io);
+  if (args.positionals.length === 0 && !args.has('from') && !args.has('delete')) sayUnreadInput(io);
   const mode = fixModeOf(args, targets);
   const stated = statedChange(args, io);
   const path = args.text('bundle');

@@ -31,7 +31,9 @@ import { refuseAgainst, refuseIdleFlags } from '../flags/idle.ts';
 import { asksPeople } from '../flags/people.ts';
 import { policiesAsked } from '../flags/policies.ts';
 import { isExcludedBy } from '../flags/search.ts';
+import { sayDeletes } from '../inputs/deletes.ts';
 import { originOf } from '../inputs/origin.ts';
+import { sayUnrecordable } from '../inputs/protected.ts';
 import { claimsFor, trustFor } from '../inputs/proved.ts';
 import { readInputs, refuseUnstable, skippedOf, withInputs } from '../inputs/render.ts';
 import { type CheckedObjects, schemaFor } from '../inputs/schema.ts';
@@ -119,6 +121,9 @@ async function judgeWith(
   const missing = settings.running === undefined ? missingFiles(objects.all, policies) : [];
   for (const text of [...objects.inputs.warnings, ...prepared.warnings, ...missing]) warn(text);
   for (const text of [...prepared.notes, ...(claims?.notes ?? [])]) note(text);
+  if (settings.isApproved !== true) sayDeletes(objects.deletes, io);
+  if (!isSigned(settings) && settings.running === undefined)
+    sayUnrecordable(objects.documents, environment, io);
   const people = isAsked
     ? await (await import('./people.ts')).askPeople({ args, io, found, environment, key, tokens })
     : undefined;
@@ -176,7 +181,13 @@ async function readObjects({ settings, environment, io, renderer }: Check): Prom
 /** Puts the objects into their namespace and opens the schema. */
 async function placeObjects({ settings, environment, io }: Check, read: JudgedObjects): Promise<Objects> {
   const { args, reader, found } = settings;
-  const frame = { reader, documents: read.all, environment, project: found?.project };
+  const frame = {
+    reader,
+    documents: read.all,
+    deleted: read.inputs.deleted,
+    environment,
+    project: found?.project,
+  };
   return { ...read, ...(await schemaFor(args, io, { ...frame, isSigned: isSigned(settings) })) };
 }
 
@@ -204,13 +215,14 @@ async function loadRules(
 
 async function judge(
   { settings: { running, key }, io }: Check,
-  { inputs, documents, unread }: Objects,
+  { inputs, documents, deletes, unread }: Objects,
   { rules, facts }: { readonly rules: EnvironmentRules; readonly facts: Partial<Change> },
 ): Promise<Judgement> {
   const change = {
     phase: running === undefined ? 'check' : 'audit',
     operation: 'CREATE',
     documents,
+    ...(deletes && { deletes }),
     // Findings of an audit have no places: a line in the answer of an API server helps nobody.
     sources: running === undefined ? inputs.sources : [],
     ...facts,

@@ -58,3 +58,17 @@ export function environmentOf(args: Args, project: Project | undefined): Environ
     `add --env NAME with one of: ${known}`,
   );
 }
+
+/** A namespace of the same name may belong to another environment in another cluster. Only the user knows which cluster this is. */
+export function refuseOtherCluster(cluster: string | undefined, environment: Environment | undefined): void {
+  if (cluster === environment?.cluster) return;
+  throw environment?.cluster === undefined
+    ? new UsageError(
+        '--cluster has no effect: the environment belongs to no particular cluster',
+        'leave it out',
+      )
+    : new UsageError(
+        `environment ${JSON.stringify(environment.name)} belongs to cluster ${JSON.stringify(environment.cluster)}`,
+        `if the kubeconfig reaches that cluster, pass --cluster ${environment.cluster}`,
+      );
+}

@@ -8,6 +8,7 @@ import { rootOf } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import {
   type FoundPath,
+  type Looking,
   lookAround,
   lookAt,
   plain,
@@ -22,6 +23,7 @@ import type { Installation } from '../../project/installation.ts';
 import type { Args } from '../args.ts';
 import type { Io } from '../io.ts';
 import { countSkipped, type Skipped } from '../output/skipped.ts';
+import { withDeletes } from './deletes.ts';
 import { refuseIdle, settingsOf } from './render_flags.ts';
 
 /** What reading needs besides the arguments. */
@@ -50,9 +52,10 @@ export interface ReadOptions {
  */
 export async function readInputs(args: Args, io: Io, frame: ReadOptions): Promise<ReadSources> {
   const paths = pathsOf(args, io, frame);
+  const deletes = [...new Set(args.list('delete'))].map((path) => lookAt(path, lookingOf(io, frame)));
   const from = args.text('from');
   refuseIdle(args, {
-    hasChart: paths.some(
+    hasChart: [...paths, ...deletes].some(
       ({ kind, contained }) => kind === 'chart' || kind === 'archive' || (contained?.charts ?? []).length > 0,
     ),
     hasSource: from !== undefined,
@@ -67,23 +70,24 @@ export async function readInputs(args: Args, io: Io, frame: ReadOptions): Promis
     const read: ReadSources[] = [];
     for (const path of paths) read.push(await readPath(path, by));
     if (from !== undefined) read.push(...(await renderFrom(from, args, by)));
-    return together(read);
+    return deletes.length === 0 ? together(read) : await withDeletes(together(read), deletes, by);
   } finally {
     if (frame.renderer === undefined) await renderer.close();
   }
 }
 
 /** The paths of the command line, or the folder that is searched without any. */
-function pathsOf(
-  args: Args,
-  io: Io,
-  { folder, reader, isExcluded, isForAny = false }: ReadOptions,
-): readonly FoundPath[] {
-  const looking = { reader, isExcluded: isExcluded ?? (() => false), isForAny, environ: io.env };
-  if (args.positionals.length === 0 && !args.has('from') && folder !== undefined)
+function pathsOf(args: Args, io: Io, frame: ReadOptions): readonly FoundPath[] {
+  const [looking, { folder }] = [lookingOf(io, frame), frame];
+  if (args.positionals.length === 0 && !args.has('from') && !args.has('delete') && folder !== undefined)
     return [lookAround(folder, looking)];
   return [...new Set(args.positionals)].map((path) => lookAt(path, looking));
 }
+
+const lookingOf = (io: Io, { reader, isExcluded = () => false, isForAny = false }: ReadOptions): Looking => ({
+  ...{ reader, isExcluded, isForAny },
+  environ: io.env,
+});
 
 /** The sources of GitOps. */
 async function renderFrom(

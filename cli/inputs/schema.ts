@@ -19,6 +19,7 @@ import type { Args, Flag } from '../args.ts';
 import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { namesOf } from './deletes.ts';
 
 export const SCHEMA_FLAGS = {
   schema: {
@@ -36,6 +37,7 @@ interface SchemaInputs {
   readonly reader: YamlReader;
   /** The objects to check. CustomResourceDefinitions among them are used too. */
   readonly documents: readonly Document[];
+  readonly deleted?: readonly Document[] | undefined;
   readonly environment: Environment | undefined;
   readonly project: Project | undefined;
   /** Whether the objects are recorded or approved. Each of them then needs its final name and namespace. */
@@ -45,6 +47,8 @@ interface SchemaInputs {
 /** The objects that `check` judges, and the schema that they are checked against. */
 export interface CheckedObjects {
   readonly documents: readonly Document[];
+  /** The names of the objects that are to be deleted. Absent if there are none. */
+  readonly deletes?: readonly Document[];
   /** Empty if the schema check is switched off. */
   readonly rules: { readonly schema?: ObjectSchema };
   /** Puts other objects into the same namespace. */
@@ -66,8 +70,12 @@ export async function schemaFor(args: Args, io: Io, frame: SchemaInputs): Promis
   const documents = placed(frame.documents, placing);
   if (isSigned) refuseUnrecordable(documents, scopesOf(frame.documents, scopes));
   if (customKinds !== undefined) sayLeftOut(documents, customKinds, io);
+  const { deleted } = frame;
   return {
     documents,
+    ...(deleted && {
+      deletes: namesOf(placed(deleted, placing), scopesOf([...frame.documents, ...deleted], scopes)),
+    }),
     placed: (others) => placed(others, placing),
     rules: schemaRules(args, io, environment, customKinds),
   };

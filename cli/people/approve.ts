@@ -9,6 +9,7 @@ import { type Args, about, type Verb } from '../args.ts';
 import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { SEARCH_FLAGS } from '../flags/search.ts';
+import { DELETE_FLAG } from '../inputs/deletes.ts';
 import { RENDER_FLAGS, refuseIdle } from '../inputs/render_flags.ts';
 import { SCHEMA_FLAGS } from '../inputs/schema.ts';
 import type { Io } from '../io.ts';
@@ -47,6 +48,7 @@ export const approve: Verb = {
       help: "listing of an earlier set, to show what is new, changed or gone (default: what the Project's ledger allowed last)",
     },
     state: { value: 'DIR', help: 'folder of the ledger that knows what was allowed last' },
+    ...DELETE_FLAG,
     ...SIGNING_FLAGS,
     ...SEARCH_FLAGS,
     crds: SCHEMA_FLAGS.crds,
@@ -59,10 +61,11 @@ const FOR_EVER = '9999-12-31T23:59:59Z';
 
 async function run(args: Args, io: Io): Promise<ExitCode> {
   const [path, second] = args.positionals;
-  if (path === undefined && !args.has('from'))
+  const hasMore = args.has('from') || args.has('delete');
+  if (path === undefined && !hasMore)
     throw new UsageError('nothing is named to approve', 'countersign approve PATH… --env NAME --key FILE');
   const context = signingContext(args, io);
-  const file = second === undefined && !args.has('from') ? path : undefined;
+  const file = second === undefined && !hasMore ? path : undefined;
   const kind = file === undefined ? 'manifests' : kindOfFile(file);
   // Nothing is rendered for a record or a statement.
   if (kind !== 'manifests') refuseIdle(args, { hasChart: false, hasSource: false, namesObjects: false });

@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { readTrust, type Trust } from '../../attest/index.ts';
 import type { Project } from '../../engine/context/project.ts';
+import { objectsOf, writeListing } from '../../engine/record/listing.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { type Check, proveRecord, type Wanted } from '../../engine/record/prove.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
@@ -222,10 +223,17 @@ export function timeOf(text: string | undefined): Date | undefined {
 
 /** Reads the manifests with the settings that the record was made with, as far as the Project or the record says them. */
 async function manifestCheck(
-  { args, io, found, wanted, onProgress }: Question,
-  subjects: Subjects,
+  { file, args, io, found, wanted, onProgress }: Question,
+  signed: Subjects,
   decided: DecisionPredicate,
 ): Promise<Check> {
+  // The manifests are the objects that a record applies. Its deletes have no manifests.
+  const { objects, deletes = [] } =
+    decided.scope.operations.includes('DELETE') && decided.phase === 'check'
+      ? objectsOf(decided.set, listsBeside(file))
+      : { objects: [] };
+  const subjects =
+    deletes.length === 0 ? signed : [{ digest: { sha256: hash('sha256', writeListing({ objects })) } }];
   const { toolchain } = findInstallation();
   const frame = {
     ...{ toolchain, reader: openYamlReader(toolchain), now: wanted.at, environ: io.env },

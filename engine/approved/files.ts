@@ -41,7 +41,7 @@ export interface ChangeParts {
   readonly statements: readonly Uint8Array[];
 }
 
-/** Makes the files of a change bundle. @throws {EngineError} INPUT_SHAPE as `refuseUnbundled` does */
+/** Makes the files of a change bundle. @throws {EngineError} INPUT_SHAPE as `refuseUnbundled` does; INPUT_TOO_LARGE */
 export function changeFilesOf({ listing, documents, record, statements }: ChangeParts): ChangeFiles {
   refuseUnbundled(documents);
   const lines = documents
@@ -49,7 +49,7 @@ export function changeFilesOf({ listing, documents, record, statements }: Change
     .map((document) => ({ id: objectId(objectOf(document)), json: normalFormOf(document) }))
     .sort((a, b) => bytewise(a.id, b.id))
     .flatMap(({ json }) => [json, NEWLINE]);
-  return new Map([
+  const files = new Map([
     [RECORD_FILE, record],
     [LISTING_FILE, Buffer.from(listing)],
     [OBJECTS_FILE, Buffer.concat(lines)],
@@ -57,7 +57,15 @@ export function changeFilesOf({ listing, documents, record, statements }: Change
       (bytes) => [`${STATEMENTS_FOLDER}/${hash('sha256', bytes).slice(0, 16)}.json`, bytes] as const,
     ),
   ]);
+  if (!isTooLarge(files)) return files;
+  throw new EngineError('INPUT_TOO_LARGE', `the change bundle would be larger than ${MAX_MIB} MiB`, {
+    hint: 'split the objects into several applications',
+  });
 }
+
+const MAX_MIB = CHANGE_LIMITS.maxBytes / 2 ** 20;
+const isTooLarge = (files: ChangeFiles): boolean =>
+  [...files.values()].reduce((sum, { length }) => sum + length, 0) > CHANGE_LIMITS.maxBytes;
 
 const NEWLINE = Buffer.from('\n');
 const OF_SECRETS = new Set('apiVersion kind metadata type immutable data stringData sops'.split(' '));
@@ -114,8 +122,7 @@ export function contentOf(files: ChangeFiles): ChangeContent {
   const [record, listing, objects] = [file(RECORD_FILE), file(LISTING_FILE), file(OBJECTS_FILE)];
   const statements = [...files].flatMap(([name, bytes]) => (STATEMENT.test(name) ? [{ name, bytes }] : []));
   if (statements.length > MAX_STATEMENTS) throw noBundle(`it has more than ${MAX_STATEMENTS} statements`);
-  if ([...files.values()].reduce((sum, { length }) => sum + length, 0) > CHANGE_LIMITS.maxBytes)
-    throw noBundle(`it is larger than ${CHANGE_LIMITS.maxBytes / 2 ** 20} MiB`);
+  if (isTooLarge(files)) throw noBundle(`it is larger than ${MAX_MIB} MiB`);
   const listed = readListing(listing.toString());
   if (listed === undefined) throw noBundle(`${LISTING_FILE} is not the listing of a set`);
   return {

@@ -54,7 +54,9 @@ type Recorded = DecisionPredicate['policies'][number];
 
 /** `digest` depends on the folder and the compiler, which differ between a pipeline and a cluster. `content` does not. */
 const isSame = (recorded: Recorded, { digest, content }: PolicyReference): boolean =>
-  recorded.digest.sha256 === digest || (content !== undefined && recorded.content?.sha256 === content);
+  content === undefined || recorded.content === undefined
+    ? recorded.digest.sha256 === digest
+    : recorded.content.sha256 === content;
 
 /** One digest for all policies of a record, which `grace` can name. */
 function policiesDigest(policies: readonly Recorded[]): string {

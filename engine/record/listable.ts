@@ -5,7 +5,14 @@ import { parseJson } from '../../attest/parse.ts';
 import type { CustomKind } from '../context/project.ts';
 import { objectId } from '../decide/finding.ts';
 import { EngineError } from '../error.ts';
-import { type Document, member, type ObjectId, textMember, withContent } from '../manifest/index.ts';
+import {
+  type Document,
+  type JsonValue,
+  member,
+  type ObjectId,
+  textMember,
+  withContent,
+} from '../manifest/index.ts';
 import { type CustomKinds, groupOf, isDefinition, kindOf, readCustomKinds } from '../schema/index.ts';
 import { exactText, parseExact } from './canonical.ts';
 
@@ -105,15 +112,25 @@ interface Unrecordable {
   readonly hint: string;
 }
 
-function nameFault({ value }: Document): Unrecordable | undefined {
+/** Why a record cannot name an object; undefined if it has a name. */
+export function nameFault({ value }: Document): Unrecordable | undefined {
   const metadata = member(value, 'metadata');
   if (textMember(metadata, 'name') !== undefined) return undefined;
   return textMember(metadata, 'generateName') === undefined
     ? { message: 'has no name', hint: 'set metadata.name' }
     : {
         message: 'has generateName instead of a name, so it cannot be recorded',
-        hint: 'set metadata.name, so that the record names the object that is applied',
+        hint: nameHint(member(metadata, 'annotations')),
       };
+}
+
+/** Hooks use generateName to run more than once. Both tools can replace a named hook instead. */
+function nameHint(annotations: JsonValue | undefined): string {
+  if (member(annotations, 'argocd.argoproj.io/hook') !== undefined)
+    return 'set metadata.name, and argocd.argoproj.io/hook-delete-policy: BeforeHookCreation to run the hook at each sync';
+  if (member(annotations, 'helm.sh/hook') !== undefined)
+    return 'set metadata.name, and helm.sh/hook-delete-policy: before-hook-creation to run the hook each time';
+  return 'set metadata.name, so that the record names the object that is applied';
 }
 
 function namespaceFault(id: ObjectId, scopes: Scopes): Unrecordable | undefined {

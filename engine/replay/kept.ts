@@ -89,6 +89,7 @@ interface Written {
   /** Digest of the trust settings that were used. A replay does not verify signatures and tokens again. */
   readonly trustDigest?: string;
   readonly documents: readonly KeptDocument[];
+  readonly deletes?: readonly KeptDocument[];
   /**
    * Which objects were searched for images. Absent in inputs of earlier versions, which are read as those versions did
    * (`Document.isReadAsBefore`).
@@ -125,6 +126,7 @@ export function keep({ change, rules, decision, unmapped }: Judged): Kept {
     ...(claims === undefined ? {} : { claims: [...claims] }),
     ...(decision.trustDigest === undefined ? {} : { trustDigest: decision.trustDigest }),
     documents: change.documents.map(keepDocument),
+    ...(change.deletes === undefined ? {} : { deletes: change.deletes.map(keepDocument) }),
     workloads: 'all',
     ...(phase === 'check' ? {} : { controllers: 'known' }),
     ...(placement === undefined ? {} : { placement }),
@@ -240,6 +242,7 @@ export function readKept(bytes: Uint8Array): KeptInput {
         ...(workloads === undefined ? { isReadAsBefore: true } : {}),
       })),
       sources: [],
+      ...(value.deletes === undefined ? {} : { deletes: value.deletes.map(documentOf) }),
       ...(placement === undefined ? {} : { placement }),
       ...(lineage === undefined ? {} : { lineage }),
       ...(value.delivery === undefined ? {} : { delivery: value.delivery }),

@@ -40,7 +40,7 @@ export function replaySame(record: Replayable, policies: readonly Policy[]): Dif
   const { decision, statement } = record;
   const { proved = {}, ...judged } = judgeAgain(readKept(record.kept), decision, { policies });
   // Records of earlier versions list no evidence, and their stored inputs contain less of it.
-  const judgement = decision.evidence === undefined ? judged : { ...judged, proved };
+  const judgement = asStated(decision.evidence === undefined ? judged : { ...judged, proved }, decision);
   const { inputs, engine } = decision;
   const what =
     inputs === undefined
@@ -52,6 +52,23 @@ export function replaySame(record: Replayable, policies: readonly Policy[]): Dif
   const keys = [...new Set([...Object.keys(was), ...Object.keys(is)])].sort();
   const differing = keys.filter((key) => JSON.stringify(was[key]) !== JSON.stringify(is[key]));
   return differing.length === 0 ? ['statement'] : differing;
+}
+
+/** Adds the members of a record that are not results of the evaluation. Environments share a stored policy, with or without `content`. */
+function asStated(
+  judgement: Judgement,
+  { scope: { application }, change, policies }: DecisionPredicate,
+): Judgement {
+  const references = judgement.decision.policies.map(({ content: _own, ...reference }, index) => {
+    const content = policies[index]?.content?.sha256;
+    return content === undefined ? reference : { ...reference, content };
+  });
+  return {
+    ...judgement,
+    decision: { ...judgement.decision, policies: references },
+    ...(application !== undefined && { application }),
+    ...(change && { revision: change }),
+  };
 }
 
 const predicateIn = (statement: Uint8Array): Readonly<Record<string, unknown>> =>

@@ -109,7 +109,8 @@ export interface Judgement {
 
 /** The commit or version of a set. It is `verified` only if an id token names the commit. */
 export interface Revision {
-  readonly system: 'git' | 'revision';
+  /** `git` for a commit, else `revision`. */
+  readonly system: string;
   readonly id: string;
   readonly trust: Trust;
 }

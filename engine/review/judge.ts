@@ -18,6 +18,7 @@ import { listedDigest, listSet, type ObjectSet } from '../record/set.ts';
 import { keep } from '../replay/kept.ts';
 import { actorToRecord, withActor } from './actor.ts';
 import type { Change, Judge, Judgement, ReviewFacts } from './change.ts';
+import { reviewDeletes } from './deletes.ts';
 import { oldOf, redactorFor } from './earlier.ts';
 import { type ReviewedObject, reviewObject } from './object.ts';
 import {
@@ -122,7 +123,7 @@ function reviewWith(
     time,
     id,
     context,
-    reviewed,
+    reviewed: change.deletes === undefined ? reviewed : [...reviewed, ...reviewDeletes(rules, at)],
     codes: unmapped === undefined ? codes : [...codes, unmapped.rule].sort(),
     set: listed ?? setOf(change),
     stand,
@@ -130,8 +131,13 @@ function reviewWith(
   });
 }
 
-const setOf = ({ documents, operation, phase }: Change): ObjectSet =>
-  listSet(documents, operation === 'DELETE', { isAskedAgain: phase !== 'admission' });
+const setOf = ({ documents, deletes, operation, phase }: Change): ObjectSet =>
+  listSet(documents, operation === 'DELETE', { isAskedAgain: phase !== 'admission', deletes });
+
+function operationsOf({ phase, operation, deletes }: Change): Decision['operations'] {
+  if (phase !== 'check') return [operation];
+  return deletes === undefined ? ['CREATE', 'UPDATE'] : ['CREATE', 'UPDATE', 'DELETE'];
+}
 
 interface Outcome {
   readonly time: Date;
@@ -152,12 +158,12 @@ function judgementOf(rules: EnvironmentRules, change: Change, outcome: Outcome):
   const decision = decide({
     id,
     phase: change.phase,
-    operations: change.phase === 'check' ? ['CREATE', 'UPDATE'] : [change.operation],
+    operations: operationsOf(change),
     enforced: true,
     findings: stand.settle(said),
     passed: passedOf(codes, reviewed),
     evaluated: {
-      objects: change.documents.length,
+      objects: reviewed.length,
       rules: rulesOf(reviewed),
     },
     policies: [...rules.policies.map((policy) => policy.reference), ...(rules.schema?.references ?? [])],

@@ -31,6 +31,8 @@ export interface ChangeQuestion {
   /** All known statements and revoking records. Bundles that get the same list and time share the work of verifying it. */
   readonly statements: readonly StatementFile[];
   readonly now: Date;
+  /** For a look back: revocations that were signed later are ignored. */
+  readonly knownUntil?: Date | undefined;
 }
 
 /**
@@ -115,10 +117,16 @@ function knownIn(environment: Environment, trust: Trust, question: ChangeQuestio
 async function readKnown(
   environment: Environment,
   trust: Trust,
-  { statements, found: { project }, now }: ChangeQuestion,
+  { statements, found: { project }, now, knownUntil }: ChangeQuestion,
 ): Promise<Known> {
   const proved = await Promise.all(statements.map((file) => provedFile(file, project, now)));
-  const { signed, standing } = gather(proved, { project, environment, trust, at: now });
+  const { signed, standing } = gather(proved, {
+    project,
+    environment,
+    trust,
+    at: now,
+    ...(knownUntil && { knownUntil }),
+  });
   const undelivered = undeliveredIn(statements, { trust, environment: environment.name });
   return { signed, undelivered, unverified: standing.unverified };
 }

@@ -21,7 +21,7 @@ export interface ReadObjects {
  * @throws {EngineError} INPUT_* if nothing can be read, or if no folder was searched
  */
 export function objectsIn(
-  { sources, searched }: ReadSources,
+  { sources, searched, deleted }: ReadSources,
   reader: YamlReader,
   onProgress?: OnProgress,
 ): ReadObjects {
@@ -29,7 +29,7 @@ export function objectsIn(
   try {
     return { documents: withoutRepeats(readDocuments(sources, reader, onProgress), sources), unread };
   } catch (error) {
-    if (searched !== undefined && isEmpty(error)) return { documents: [], unread };
+    if ((searched ?? deleted) !== undefined && isEmpty(error)) return { documents: [], unread };
     const faulty = searched === undefined ? undefined : filesOf(error);
     const rest = sources.filter(({ name }) => faulty?.has(name) !== true);
     // The first error says most if nothing can be judged.
@@ -98,7 +98,7 @@ export function withOthers(
   const isForAny = styles.has('conftest') && !(isSigned && hasNative);
   const more = isForAny && others.length > 0 ? othersIn(others, reader) : [];
   const all = [...read.all, ...(hasNative ? more.map(asOther) : more)];
-  if (all.length === 0) throw nothingIn(read.inputs);
+  if (all.length === 0 && read.inputs.deleted === undefined) throw nothingIn(read.inputs);
   if (more.length === 0) return read;
   return { ...read, all, inputs: { ...read.inputs, sources: [...read.inputs.sources, ...others] } };
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What charts are rendered with: settings of the caller, and those of the environment.
+import { isProtected } from '../../engine/context/delivery.ts';
 import { exactNamespaces } from '../../engine/context/namespaces.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { EngineError } from '../../engine/index.ts';
@@ -13,7 +14,14 @@ export type RenderedFor = Pick<Environment, 'name'> &
   Partial<
     Pick<
       Environment,
-      'namespaces' | 'namespaceSelector' | 'namespacesFrom' | 'values' | 'kubernetes' | 'apiVersions'
+      | 'namespaces'
+      | 'namespaceSelector'
+      | 'namespacesFrom'
+      | 'values'
+      | 'kubernetes'
+      | 'apiVersions'
+      | 'require'
+      | 'clusterScoped'
     >
   >;
 
@@ -30,7 +38,8 @@ export interface RenderSettings {
   /** Absent: `release-name`, as in `helm template`. */
   readonly release?: string;
   readonly namespace?: string;
-  readonly includeCrds?: true;
+  /** Absent: see `chartJob`. */
+  readonly includeCrds?: boolean;
   /** Values, in the order in which Helm applies them. */
   readonly values: readonly ValueStep[];
   readonly cluster: Cluster;
@@ -57,10 +66,14 @@ export const chartJob = (
 ): ChartSource['job'] => ({
   release,
   namespace: namespace ?? onlyNamespace(environment) ?? 'default',
-  ...(includeCrds === undefined ? {} : { includeCrds }),
+  ...((includeCrds ?? guardsDefinitions(environment)) && { includeCrds: true }),
   values: [...(environment?.values ?? []).flatMap(valuesFile), ...values],
   ...cluster,
 });
+
+/** `helm install` creates the CRDs of a chart. If the environment requires a record for them, they must be among its objects. */
+const guardsDefinitions = (environment: RenderedFor | undefined): boolean =>
+  environment?.clusterScoped === true && isProtected(environment);
 
 /** The namespace of objects that name none, if the environment has exactly one. */
 export function onlyNamespace(environment: Omit<RenderedFor, 'name'> | undefined): string | undefined {

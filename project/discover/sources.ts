@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { EngineError, Finding, Source } from '../../engine/index.ts';
+import type { Document } from '../../engine/manifest/index.ts';
 import { UsageError } from '../usage.ts';
 import type { LeftOut } from './search.ts';
 
@@ -10,6 +11,8 @@ export interface ReadSources {
   readonly unstable: readonly Finding[];
   /** Set if folders were searched. */
   readonly searched?: Searched;
+  /** The objects that are to be deleted. With them, there may be no sources. */
+  readonly deleted?: readonly Document[];
 }
 
 /** How many charts, overlays, GitOps sources and plain files the objects come from. */

@@ -11,6 +11,7 @@ import { inNamespace, refuseUnrecordable, scopesOf } from '../../engine/record/l
 import { listSet } from '../../engine/record/set.ts';
 import { refuseTooManyRules } from '../../engine/record/statement.ts';
 import { type EngineIdentity, recordFor } from '../../engine/review/conclude.ts';
+import { nameOnly } from '../../engine/review/deletes.ts';
 import { type EnvironmentRules, openJudge } from '../../engine/review/index.ts';
 import type { PackedRules } from '../../engine/review/packed.ts';
 import { codesOf } from '../../engine/review/rules.ts';
@@ -94,7 +95,8 @@ export async function checkSet(body: Uint8Array, frame: CheckFrame, facts: Check
   const request = readRequest(body);
   const rules = limitedRules(frame.rules, request);
   refuseUnsent(rules, facts);
-  const documents = documentsOf(request, frame);
+  const deletes = request.deletes?.map(nameOnly);
+  const documents = documentsOf(request, deletes, frame);
   const claims = await claimsFor(documents, environment, facts);
   const { minor = KUBERNETES_MINOR } = environment;
   // Custom resource definitions in the set describe the other objects in it, as in `check`.
@@ -104,6 +106,7 @@ export async function checkSet(body: Uint8Array, frame: CheckFrame, facts: Check
     phase: 'check',
     operation: 'CREATE',
     documents,
+    ...(deletes && { deletes }),
     sources: request.files,
     ...(facts.oidc.length === 0 ? {} : { oidc: facts.oidc }),
     ...(environment.asksPeople ? { asked: askedOf(request, facts) } : {}),
@@ -145,13 +148,17 @@ function refuseUnsent({ policies }: EnvironmentRules, { unsent = [] }: CheckFact
   );
 }
 
-function documentsOf(request: CheckRequest, { reader, customKinds }: CheckFrame): readonly Document[] {
+function documentsOf(
+  request: CheckRequest,
+  deletes: readonly Document[] | undefined,
+  { reader, customKinds }: CheckFrame,
+): readonly Document[] {
   const { files, namespace, setDigest } = request;
-  const read = readDocuments(files, reader);
+  const read = files.length === 0 ? [] : readDocuments(files, reader);
   const scopes = scopesOf(read, { stated: customKinds });
   const documents = namespace === undefined ? read : inNamespace(read, namespace, scopes);
   refuseUnrecordable(documents, scopes);
-  const { digest } = listSet(documents, false);
+  const { digest } = listSet(documents, false, { deletes });
   if (digest === setDigest) return documents;
   throw new WebhookError(
     'REQUEST_SET',

@@ -3,6 +3,7 @@
 import { parseStrict } from '../../attest/json.ts';
 import { isRecord, type Members } from '../../attest/members.ts';
 import type { Severity, Source } from '../../engine/index.ts';
+import type { ObjectId } from '../../engine/manifest/index.ts';
 import { APPLICATION, COMMIT, REVISION, type StatedChange } from '../../engine/review/stated.ts';
 import { WebhookError } from '../error.ts';
 
@@ -10,6 +11,8 @@ import { WebhookError } from '../error.ts';
 export interface CheckRequest extends StatedChange {
   /** The files as the caller read or rendered them, under the caller's names. */
   readonly files: readonly Source[];
+  /** The objects that are to be deleted. With them, there may be no files. */
+  readonly deletes?: readonly ObjectId[];
   /** SHA-256 (hex) of the caller's listing of the objects. The server signs nothing if it reads a different set. */
   readonly setDigest: string;
   /** The namespace for namespaced objects that name none. */
@@ -29,6 +32,7 @@ const MEMBERS: ReadonlySet<string> = new Set([
   'apiVersion',
   'kind',
   'files',
+  'deletes',
   'setDigest',
   'namespace',
   'requester',
@@ -61,8 +65,10 @@ export function readRequest(body: Uint8Array): CheckRequest {
   const requester = optional(request, 'requester', NAME);
   const failOn = SEVERITIES.find((severity) => severity === request['failOn']);
   if (failOn === undefined && request['failOn'] !== undefined) throw malformed('"failOn" is not a severity');
+  const deletes = request['deletes'] === undefined ? undefined : deletesOf(request['deletes']);
   return {
-    files: filesOf(request['files']),
+    files: filesOf(request['files'], deletes === undefined ? 1 : 0),
+    ...(deletes && { deletes }),
     setDigest,
     ...(namespace === undefined ? {} : { namespace }),
     ...(requester === undefined ? {} : { requester }),
@@ -104,9 +110,24 @@ function authorsOf(value: unknown): readonly string[] {
   });
 }
 
-function filesOf(value: unknown): readonly Source[] {
-  if (!Array.isArray(value) || value.length === 0 || value.length > MAX_FILES)
-    throw malformed(`"files" must be a list of 1 to ${MAX_FILES} files`);
+function deletesOf(value: unknown): readonly ObjectId[] {
+  if (!Array.isArray(value) || value.length === 0)
+    throw malformed('"deletes" must be a list that is not empty');
+  return value.map((one: unknown) => {
+    const members = membersOf(one);
+    const [apiVersion, kind, name, namespace] = OF_DELETE.map((key) => optional(members, key, NAME));
+    const isKnown = Object.keys(members).every((key) => OF_DELETE.includes(key));
+    if (apiVersion === undefined || kind === undefined || name === undefined || !isKnown)
+      throw malformed('a delete must have apiVersion, kind and name, and may have a namespace');
+    return { apiVersion, kind, name, ...(namespace !== undefined && { namespace }) };
+  });
+}
+
+const OF_DELETE: readonly string[] = ['apiVersion', 'kind', 'name', 'namespace'];
+
+function filesOf(value: unknown, fewest: number): readonly Source[] {
+  if (!Array.isArray(value) || value.length < fewest || value.length > MAX_FILES)
+    throw malformed(`"files" must be a list of ${fewest} to ${MAX_FILES} files`);
   const files = value.map(fileOf);
   // Findings refer to files by their names.
   if (new Set(files.map(({ name }) => name)).size < files.length)

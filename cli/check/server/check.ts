@@ -27,6 +27,7 @@ import { type ExitCode, UsageError } from '../../exit.ts';
 import { severityIn } from '../../flags/fail_on.ts';
 import { layoutOf, nextSteps } from '../../flags/layout.ts';
 import { isExcludedBy } from '../../flags/search.ts';
+import { namesOf, sayDeletes } from '../../inputs/deletes.ts';
 import { readInputs, refuseUnstable, skippedOf } from '../../inputs/render.ts';
 import { namespaceFor } from '../../inputs/schema.ts';
 import { readToken } from '../../inputs/tokens.ts';
@@ -139,6 +140,7 @@ interface ReadSet {
   readonly documents: readonly Document[];
   /** The same objects, each in its namespace. */
   readonly placed: readonly Document[];
+  readonly deletes: readonly Document[] | undefined;
   /** The namespace of objects that name none. */
   readonly namespace: string | undefined;
   readonly set: ObjectSet;
@@ -172,7 +174,12 @@ async function readSet(
     namespace === undefined
       ? read
       : inNamespace(read, namespace, scopesOf(read, { stated: project?.customKinds }));
-  const set = listSet(documents, false);
+  const { deleted } = inputs;
+  const scopes = scopesOf([...read, ...(deleted ?? [])], { stated: project?.customKinds });
+  const deletes =
+    deleted && namesOf(namespace === undefined ? deleted : inNamespace(deleted, namespace, scopes), scopes);
+  sayDeletes(deletes, io);
+  const set = listSet(documents, false, { deletes });
   refuseDuplicates(set);
   const skipped = skippedOf(inputs, read);
   const unsent = typesBeside(inputs, read);
@@ -180,6 +187,7 @@ async function readSet(
     inputs: { ...inputs, sources },
     documents: read,
     placed: documents,
+    deletes,
     namespace,
     set,
     skipped,
@@ -195,7 +203,7 @@ function sentOf(
   const { documents, unread } = objectsIn(inputs, reader);
   const [first] = unread;
   if (first !== undefined) throw first;
-  if (documents.length === 0) throw nothingIn(inputs);
+  if (documents.length === 0 && inputs.deleted === undefined) throw nothingIn(inputs);
   const files = new Set(documents.map(({ file }) => file));
   const sources = inputs.sources.filter(({ name }) => files.has(name));
   // The server would find an object twice that two renderings have in common, so it must be seen here too.
@@ -252,7 +260,10 @@ function trustFor(args: Args, project: Project | undefined, environment: string)
 }
 
 /** The request: files as they were read or rendered, under the names that findings refer to. */
-function requestOf(args: Args, { inputs: { sources }, namespace, set: { digest } }: ReadSet): object {
+function requestOf(
+  args: Args,
+  { inputs: { sources }, namespace, deletes, set: { digest } }: ReadSet,
+): object {
   const requester = args.text('requester');
   const failOn = severityIn(args);
   return {
@@ -263,6 +274,7 @@ function requestOf(args: Args, { inputs: { sources }, namespace, set: { digest }
     ...(requester === undefined ? {} : { requester }),
     ...(args.has('author') ? { authors: args.list('author') } : {}),
     ...(failOn === undefined ? {} : { failOn }),
+    ...(deletes === undefined ? {} : { deletes: deletes.map(({ id }) => id) }),
     files: sources.map(({ name, bytes }) => ({ name, content: Buffer.from(bytes).toString('base64') })),
   };
 }

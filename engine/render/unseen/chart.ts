@@ -18,7 +18,7 @@ const ASKS = /\.Release\.(?:IsUpgrade|IsInstall)\b/;
 export const unseenInChart = (
   files: readonly ArchiveFile[],
   folder: readonly ArchiveFile[],
-): readonly string[] => [...upgradeWarnings(files), ...besideChart(folder)];
+): readonly string[] => [...upgradeWarnings(files), ...revisionWarnings(files), ...besideChart(folder)];
 
 const upgradeWarnings = (files: readonly ArchiveFile[]): readonly string[] =>
   files
@@ -26,6 +26,16 @@ const upgradeWarnings = (files: readonly ArchiveFile[]): readonly string[] =>
     .map(
       (file) =>
         `${file.path} depends on whether the release is installed or upgraded: it was rendered as an installation, and an upgrade may differ`,
+    );
+
+/** Notes are no objects, so their text may change with each revision. */
+const revisionWarnings = (files: readonly ArchiveFile[]): readonly string[] =>
+  files
+    .filter(({ path }) => TEMPLATES.test(path) && !path.endsWith('/NOTES.txt'))
+    .filter(({ bytes }) => Buffer.from(bytes).includes('.Release.Revision'))
+    .map(
+      ({ path }) =>
+        `${path} depends on the revision of the release: it was rendered as revision 1, and an upgrade may differ`,
     );
 
 /** The warning about an object that a template looked up in the cluster. */

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What people have signed counts at a server as in a check: the statements of its own Project, and who asks by the token.
-import { chmodSync, mkdirSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { generateKeyPair } from '../../../attest/sign/index.ts';
-import { ISSUER } from '../../attest/tokens/provider.ts';
+import { contentOf } from '../../../engine/approved/files.ts';
+import { readDecision } from '../../../engine/record/predicate.ts';
+import { readChange } from '../../../project/changes/read.ts';
+import { GITLAB_JOB, ISSUER } from '../../attest/tokens/provider.ts';
 import { countersign, type Outcome } from '../world.ts';
 import { podOf, type Running, remove, type Shop, serve, shopOf } from './shop.ts';
 
@@ -70,6 +73,9 @@ async function ask(
   return { ...outcome, rules: findings.map(({ rule }: { rule: string }) => rule) };
 }
 
+const predicateIn = (file: string) =>
+  readDecision(Buffer.from(JSON.parse(readFileSync(shop.path(file), 'utf8')).dsseEnvelope.payload, 'base64'));
+
 it('counts approvals of its own statements, and not that of who asks', async () => {
   shop = await shopWithPeople();
   server = await serve(shop);
@@ -85,6 +91,29 @@ it('counts approvals of its own statements, and not that of who asks', async () 
   expect(await ask('job/web.yaml', ['--author', 'bob'])).toMatchObject({ exit: 1 });
   expect(await ask('job/web.yaml', ['--requester', 'bob'])).toMatchObject({ exit: 1 });
   expect(await ask('job/web.yaml')).toMatchObject({ exit: 0, rules: [], err: '' });
+  // The approval is in the server's folder, and reaches the job's bundle with the answer.
+  const bundle = ['--record', shop.path('r.json'), '--bundle', shop.path('change'), '--application', 'web'];
+  expect(await ask('job/web.yaml', bundle)).toMatchObject({ exit: 0 });
+  const files = readChange(shop.path('change'));
+  expect([...files.keys()]).toEqual([
+    'objects.jsonl',
+    'record.json',
+    'set.txt',
+    expect.stringMatching(/^statements/),
+  ]);
+  expect(contentOf(files).mismatch).toBeUndefined();
+  expect(predicateIn('r.json')).toMatchObject({
+    scope: { application: 'web' },
+    change: { system: 'git', id: GITLAB_JOB.sha, trust: 'verified' },
+  });
+  expect(await ask('job/web.yaml', [...bundle, '--delete', shop.path('job/bad.yaml')])).toMatchObject({
+    exit: 1,
+    rules: ['approval.missing'],
+  });
+  expect([predicateIn('r.json').set, existsSync(shop.path('change'))]).toMatchObject([
+    { deletes: ['/Pod/shop/bad'] },
+    false,
+  ]);
 });
 
 it('lets through what the glass is broken for, and says so', async () => {

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// `countersign adopt`: webhook/adoption reads the cluster, text.ts writes the files, and steps.ts says how to go on.
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { asksCluster } from '../../engine/context/namespaces.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import { EngineError } from '../../engine/index.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { writeAnswer, writing } from '../../project/files/whole.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { findProject } from '../../project/project.ts';
+import type { Adopted } from '../../webhook/index.ts';
+import type { Args, Verb } from '../args.ts';
+import { namespacesOf } from '../audit/namespaces.ts';
+import { oneLine } from '../escape/log.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { environmentOf, refuseOtherCluster } from '../flags/project.ts';
+import type { Io } from '../io.ts';
+import { withProgress } from '../output/progress.ts';
+import { nextSteps } from './steps.ts';
+import { adoptedText } from './text.ts';
+
+export const adopt: Verb = {
+  name: 'adopt',
+  summary: 'Proposes what runs in an environment today as the first set to approve.',
+  positionals: '',
+  details: [
+    'Reads the cluster with your kubeconfig and changes nothing in it. Writes one file for each namespace, and prints the next commands.',
+    'Objects of controllers and operators, release Secrets of Helm and values that the server assigns are left out. Secrets get only their keys.',
+    'Exit code: 0 the files were written; 3 there is nothing to adopt; 5 the cluster cannot be read.',
+  ].join('\n'),
+  flags: {
+    env: { value: 'NAME', help: 'environment of the Project whose objects are adopted' },
+    project: { value: 'FILE', help: 'the Project (default countersign.yaml in this folder)' },
+    out: { value: 'DIR', help: 'new or empty folder for the files (default adopted)' },
+    namespaces: { value: 'NAME', multiple: true, help: 'adopt only this namespace of the environment' },
+    without: {
+      value: 'RESOURCE',
+      multiple: true,
+      help: 'resource to leave out, such as secrets, if you lack the right to list it',
+    },
+    kubeconfig: { value: 'FILE', help: 'kubeconfig of the cluster (default: the one that kubectl uses)' },
+    context: { value: 'NAME', help: 'context of the kubeconfig (default the current one)' },
+    cluster: {
+      value: 'NAME',
+      help: 'name of this cluster in the Project; required if the environment belongs to a cluster',
+    },
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  if (args.positionals.length > 0)
+    throw new UsageError('adopt takes no path', 'countersign adopt --env NAME [--out DIR]');
+  const reader = openYamlReader(findInstallation().toolchain);
+  const projectFile = args.text('project');
+  const project = findProject(projectFile, reader)?.project;
+  const environment = environmentOf(args, project);
+  if (project === undefined || environment === undefined)
+    throw new UsageError(
+      'adopt needs an environment',
+      'declare it in a Project (countersign init makes one) and name it with --env',
+    );
+  refuseOtherCluster(args.text('cluster'), environment);
+  const folder = (args.text('out') ?? 'adopted').replace(/(?<=.)\/+$/, '');
+  refuseFilled(folder);
+  const files = await withProgress(io, 'listing', () => filesOf({ project, environment }, args, io));
+  if (files.size === 0)
+    throw new EngineError('INPUT_EMPTY', 'the cluster has no objects to adopt', {
+      hint: 'check the namespaces of the environment, and the context of the kubeconfig',
+    });
+  writing(folder, () => mkdirSync(folder, { recursive: true }));
+  for (const [name, { manifests, leftOut }] of files) {
+    writeAnswer(join(folder, name), adoptedText(manifests, reader));
+    const reasons = [...Map.groupBy(leftOut, (why) => why)].map(([why, all]) => `${why}: ${all.length}`);
+    const rest = reasons.length === 0 ? '' : `; left out (${reasons.join(', ')})`;
+    io.out(
+      `${oneLine(join(folder, name))}: ${manifests.length} ${manifests.length === 1 ? 'object' : 'objects'}${rest}\n`,
+    );
+  }
+  io.out(`\n${nextSteps({ project, projectFile, environment, folder })}`);
+  return 0;
+}
+
+/** The files of an earlier run may have been reviewed and edited. @throws {UsageError} */
+function refuseFilled(folder: string): void {
+  if (!existsSync(folder) || (statSync(folder).isDirectory() && readdirSync(folder).length === 0)) return;
+  throw new UsageError(
+    `${JSON.stringify(folder)} exists and is not an empty folder`,
+    'remove it, or name another folder with --out DIR',
+  );
+}
+
+/** The adopted objects by the name of their file. */
+async function filesOf(
+  where: { readonly project: Project; readonly environment: Environment },
+  args: Args,
+  io: Io,
+): Promise<ReadonlyMap<string, Adopted>> {
+  const { project, environment } = where;
+  const { openAdoption, openCluster, openListing } = await import('../../webhook/index.ts');
+  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
+  const cluster = await openCluster({
+    ...(kubeconfig !== undefined && { kubeconfig }),
+    ...(context !== undefined && { context }),
+    ...{ env: io.env, isInteractive: io.inIsTerminal === true, now: io.now },
+  });
+  const adoption = await openAdoption(cluster, {
+    without: args.list('without'),
+    customKinds: project.customKinds ?? [],
+  });
+  for (const version of adoption.unanswered)
+    io.err(`warning: ${oneLine(version)} does not answer, so its objects are not adopted\n`);
+  // The webhook gives no namespace to an environment that states none.
+  const hasNamespaces = environment.namespaces !== undefined || asksCluster(environment);
+  const all = hasNamespaces
+    ? await namespacesOf(where, cluster, await openListing(cluster, { without: [], hasAllRoles: false }))
+    : [];
+  const files = new Map<string, Adopted>();
+  for (const namespace of chosen(all, args.list('namespaces'), environment)) {
+    const adopted = await adoption.inNamespace(namespace);
+    if (adopted === undefined)
+      io.err(`note: namespace ${oneLine(JSON.stringify(namespace))} does not exist in this cluster\n`);
+    else files.set(`namespace-${namespace}.yaml`, adopted);
+  }
+  if (environment.clusterScoped === true && !args.has('namespaces'))
+    files.set('cluster.yaml', await adoption.inCluster());
+  return new Map([...files].filter(([, { manifests }]) => manifests.length > 0));
+}
+
+/** @throws {UsageError} */
+function chosen(all: readonly string[], named: readonly string[], { name }: Environment): readonly string[] {
+  const stranger = named.find((namespace) => !all.includes(namespace));
+  if (stranger === undefined) return named.length === 0 ? all : [...new Set(named)];
+  throw new UsageError(
+    `namespace ${JSON.stringify(stranger)} does not belong to environment ${JSON.stringify(name)}`,
+    all.length === 0 ? 'the environment has no namespaces in this cluster' : `it has: ${all.join(', ')}`,
+  );
+}

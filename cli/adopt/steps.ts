@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// The commands that turn adopted objects into the first approved set.
+import { isProtected } from '../../engine/context/delivery.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import { ADOPTED } from '../../engine/delivery/situation.ts';
+import { shellWord } from '../explain/shell.ts';
+
+/** What the commands are about. */
+export interface Proposal {
+  readonly project: Project;
+  /** The value of `--project`. */
+  readonly projectFile: string | undefined;
+  readonly environment: Environment;
+  readonly folder: string;
+}
+
+/** The files are named one by one. In a folder, `check` would render the sources of Flux and Argo CD that are among the objects. */
+export function nextSteps({ project, projectFile, environment, folder }: Proposal): string {
+  const own = projectFile === undefined ? '' : ` --project ${shellWord(projectFile)}`;
+  const objects = `${shellWord(folder)}/*.yaml --env ${shellWord(environment.name)}${own}`;
+  const [record, bundle] = [shellWord(`${folder}.record.json`), shellWord(`${folder}.change`)];
+  const rules = environment.approvals ?? [];
+  const target = (project.recordSources ?? []).length > 0 ? '' : ' oci://REGISTRY/REPOSITORY';
+  // Approvals and records are bound to the Project, so it must be changed first.
+  const protect = `add to environment ${JSON.stringify(environment.name)} in the Project: require: [policy, record], enforceRecord: warn`;
+  const steps = [
+    `review ${folder}/, and remove what should not run`,
+    ...(isProtected(environment) ? [] : [protect]),
+    ...rules.map(
+      ({ role, count, from }) =>
+        `${count} of ${from.join(', ')} ${count === 1 ? 'approves' : 'approve'}:\n     countersign approve ${objects}${rules.length > 1 ? ` --role ${shellWord(role)}` : ''} --key KEY`,
+    ),
+    `check and sign:\n     countersign check ${objects} --application ${ADOPTED} --record ${record} --bundle ${bundle} --key KEY`,
+    `publish, which brings the set into force:\n     countersign publish ${bundle}${target}${own}`,
+  ];
+  return `next:\n${steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('')}`;
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// Warns in an unsigned check about objects that no record can name. A merge request then shows what would stop the deployment.
+import { isProtected } from '../../engine/context/delivery.ts';
+import type { Environment } from '../../engine/context/project.ts';
+import { objectId } from '../../engine/index.ts';
+import { type Document, member, textMember } from '../../engine/manifest/index.ts';
+import { nameFault } from '../../engine/record/listable.ts';
+import { kindOf } from '../../engine/schema/table.ts';
+import { oneLine } from '../escape/log.ts';
+import type { Io } from '../io.ts';
+
+const MOST = 5;
+const NO_NAMESPACE = {
+  message: 'has no namespace',
+  hint: 'set metadata.namespace, or pass --namespace NAME',
+};
+
+export function sayUnrecordable(
+  documents: readonly Document[],
+  environment: Environment | undefined,
+  io: Io,
+): void {
+  if (environment === undefined || !isProtected(environment)) return;
+  const lines = documents.flatMap((document) => {
+    const { id, file, line } = document;
+    if (id === undefined) return [];
+    const isBare = textMember(member(document.value, 'metadata'), 'namespace') === undefined;
+    const fault =
+      nameFault(document) ??
+      (isBare && kindOf(id.apiVersion, id.kind)?.isNamespaced ? NO_NAMESPACE : undefined);
+    if (fault === undefined) return [];
+    const what = `${file}:${line}: environment ${JSON.stringify(environment.name)} requires a record, but ${JSON.stringify(objectId(id))} ${fault.message}`;
+    return [`warning: ${oneLine(what)}\nhint: ${fault.hint}\n`];
+  });
+  io.err(lines.slice(0, MOST).join(''));
+}

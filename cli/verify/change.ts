@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+import { type ApprovedSet, claimedRecord, RECORD_FILE, type Refusal } from '../../engine/approved/index.ts';
+import type { Environment } from '../../engine/context/project.ts';
+import type { PolicyReference } from '../../engine/decide/decision.ts';
+import type { Check } from '../../engine/record/prove.ts';
+import { openYamlReader, type YamlReader } from '../../engine/toolchain/yaml.ts';
+import { readChange } from '../../project/changes/read.ts';
+import { verifyChange } from '../../project/changes/verify.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { statementsFolder } from '../../project/people/standing.ts';
+import { statementFiles } from '../../project/people/statements.ts';
+import { type Found, findProject } from '../../project/project.ts';
+import type { Args, Verb } from '../args.ts';
+import { jsonText } from '../escape/json.ts';
+import { oneLine } from '../escape/log.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { bundleSettings } from '../flags/bundles.ts';
+import { policiesAsked } from '../flags/policies.ts';
+import { environmentOf, OF_CLUSTER_FLAG } from '../flags/project.ts';
+import type { Io } from '../io.ts';
+import { textOf, timeOf } from './record.ts';
+
+export const verifyChangeVerb: Verb = {
+  name: 'verify change',
+  summary: 'Verifies a change bundle as a cluster does before it admits the first object.',
+  positionals: 'BUNDLE',
+  details: [
+    'BUNDLE is the folder or .tar.gz of check --bundle. It needs no server and no ledger, only the Project and its policies.',
+    'Exit code: 0 the change may be applied; 1 it may not; 2 and above: no answer.',
+  ].join('\n'),
+  flags: {
+    project: {
+      value: 'FILE',
+      help: 'Project with the keys, logs and people to trust (default countersign.yaml in this folder)',
+    },
+    env: {
+      value: 'NAME',
+      help: 'environment that the change must be for (default: the only one of the Project)',
+    },
+    ...OF_CLUSTER_FLAG,
+    at: {
+      value: 'TIME',
+      help: 'when the change is, or was, first applied (2026-11-24T12:00:00Z; default now)',
+    },
+    approvals: {
+      value: 'DIR',
+      multiple: true,
+      help: 'folder with further signed statements, such as revocations',
+    },
+    'no-policies': {
+      help: "do not compare the record's policies with the Project's, for example if these are in a registry",
+    },
+    format: { value: 'text|json', help: 'how to print the result' },
+  },
+  run,
+};
+
+const USAGE = 'countersign verify change BUNDLE --project FILE --env NAME';
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const [path, more] = args.positionals;
+  if (path === undefined || more !== undefined)
+    throw new UsageError('exactly one change bundle is required', USAGE);
+  const format = args.text('format') ?? 'text';
+  if (format !== 'text' && format !== 'json')
+    throw new UsageError(`unknown format ${JSON.stringify(format)}`, 'formats are text, json');
+  const at = timeOf(args.text('at'));
+  const reader = openYamlReader(findInstallation().toolchain);
+  const found = findProject(args.text('project'), reader);
+  const environment = environmentOf(args, found?.project);
+  if (found === undefined || environment === undefined)
+    throw new UsageError('a Project with an environment is required', USAGE);
+  const files = readChange(path);
+  const own = statementsFolder(found);
+  const now = at ?? io.now();
+  const set = await verifyChange(files, {
+    ...{ found, now, knownUntil: at, environments: [environment] },
+    cluster: args.text('cluster') ?? environment.cluster,
+    policies: new Map([[environment.name, await policiesOf({ found, environment, reader }, args, io)]]),
+    statements: [
+      ...(own === undefined ? [] : statementFiles(own, true)),
+      ...args.list('approvals').flatMap((folder) => statementFiles(folder, false)),
+    ],
+  });
+  const stated = claimedRecord(files.get(RECORD_FILE) ?? new Uint8Array())?.environment;
+  const elsewhere = {
+    message: `it is for environment ${JSON.stringify(stated)}, not for ${JSON.stringify(environment.name)}`,
+  };
+  const results = set === undefined ? [result('record', elsewhere, '')] : resultsOf(set, now, args);
+  const checks = results.map(({ name, holds, detail }) => ({ name, holds, detail }));
+  const verified = checks.every(({ holds }) => holds);
+  const answer = {
+    change: path,
+    verified,
+    checks,
+    ...(set && set.refusal === undefined && { set: summaryOf(set) }),
+  };
+  io.out(
+    format === 'json'
+      ? `${jsonText(answer, 2)}\n`
+      : textOf(path, checks, verified ? 'verified, approved' : 'not verified as approved'),
+  );
+  for (const remedy of new Set(results.flatMap((one) => one.remedy ?? [])))
+    io.err(`hint: ${oneLine(remedy)}\n`);
+  return verified ? 0 : 1;
+}
+
+/** Compiles the policies of the environment, without a cache: a cache never decides what is believed. */
+async function policiesOf(
+  {
+    found,
+    environment,
+    reader,
+  }: { readonly found: Found; readonly environment: Environment; readonly reader: YamlReader },
+  args: Args,
+  io: Io,
+): Promise<readonly PolicyReference[]> {
+  if (args.has('no-policies')) return [];
+  const { prepare } = await import('../../project/policies/prepare.ts');
+  const request = {
+    project: found.project,
+    environment,
+    ...policiesAsked(args, reader),
+    bundles: bundleSettings(args, io, found),
+  };
+  return (await prepare(request, findInstallation(), reader)).rules.policies.map(
+    ({ reference }) => reference,
+  );
+}
+
+type Result = Check & Pick<Refusal, 'remedy'>;
+
+const result = (name: string, refusal: Refusal | undefined, detail: string): Result =>
+  refusal === undefined
+    ? { name, holds: true, detail }
+    : { ...refusal, name, holds: false, detail: refusal.message };
+
+function resultsOf(set: ApprovedSet, now: Date, args: Args): readonly Result[] {
+  if (set.refusal !== undefined) return [result('record', set.refusal, '')];
+  const { objects, deletes, approvers, application, revision, time, startBy = time } = set;
+  const about = [
+    `${objects.size} ${objects.size === 1 ? 'object' : 'objects'}`,
+    ...(deletes.size === 0 ? [] : [`${deletes.size} to be deleted`]),
+    ...(application === undefined ? [] : [`application ${JSON.stringify(application)}`]),
+    ...(revision === undefined ? [] : [`revision ${JSON.stringify(revision)}`]),
+  ];
+  const policies = args.has('no-policies') ? ' (policies not compared)' : ' and its policies';
+  const people = approvers.length === 0 ? '' : `, approved by ${approvers.join(', ')}`;
+  const late = {
+    message: `it had to be applied by ${startBy}`,
+    remedy: 'if it was first applied earlier, pass --at TIME',
+  };
+  return [
+    result(
+      'record',
+      undefined,
+      `${set.id} allows the set in ${JSON.stringify(set.environment)}; a trusted key signed it, and a trusted log contains it`,
+    ),
+    result('set', undefined, `${about.join(', ')}, sha256:${set.digest}`),
+    result('decision', set.startRefusal, `made under the Project${policies}${people}`),
+    result('revocation', set.revoked, 'none among the statements that were read'),
+    result(
+      'time',
+      now.getTime() > Date.parse(startBy) ? late : undefined,
+      `decided at ${time}, must first be applied by ${startBy}`,
+    ),
+  ];
+}
+
+function summaryOf({
+  objects,
+  deletes,
+  images,
+  refusal: _none,
+  startRefusal: _start,
+  revoked: _revoked,
+  ...facts
+}: ApprovedSet): object {
+  return {
+    ...facts,
+    objects: [...objects].map(([id, { digest }]) => ({ id, digest })),
+    deletes: [...deletes],
+    images: [...images],
+  };
+}
