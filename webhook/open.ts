@@ -121,6 +121,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     record: (statement, kept) => recordKept(statement, kept, { recording, keeper }),
     recordLater: (statement, kept) => void coverage.recordLater(statement, kept),
     checks: checks.service({ place: ledger, recording, keeper }),
+    applied: { place: ledger, api: connection?.api },
     readers,
     isWarm: warming.isWarm,
     growth: recording.growth,
