@@ -22,12 +22,7 @@ export function relationsOf({
 }: Related): readonly [string, string][] {
   return [
     ...one('approval', approval, ({ sha256 }) => `allowed by record sha256:${sha256}`),
-    ...one(
-      'actor',
-      actor,
-      ({ class: kind, id, owner, trust }) =>
-        `${kind} ${JSON.stringify(id)} (${trust})${owner === undefined ? '' : `, for ${JSON.stringify(owner)}`}`,
-    ),
+    ...one('actor', actor, actorText),
     ...one(
       'previous',
       previous,
@@ -35,6 +30,15 @@ export function relationsOf({
     ),
     ...one('coverage', coverageGap, ({ from, to }) => `the webhook did not answer from ${from} to ${to}`),
   ];
+}
+
+function actorText({ class: kind, id, trust, owner, person, source }: NonNullable<Related['actor']>): string {
+  return [
+    `${kind} ${JSON.stringify(id)} (${trust})`,
+    ...(person === undefined ? [] : [`as ${JSON.stringify(person)}`]),
+    ...(source === undefined ? [] : [`from ${source.kind} ${JSON.stringify(source.name)} (claimed)`]),
+    ...(owner === undefined ? [] : [`for ${JSON.stringify(owner)}`]),
+  ].join(', ');
 }
 
 const one = <T>(name: string, value: T | undefined, describe: (value: T) => string): [string, string][] =>

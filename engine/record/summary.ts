@@ -105,6 +105,7 @@ export function termsOf(payload: Uint8Array): Terms {
   const persons = [
     actor,
     at(predicate, 'actor', 'id'),
+    at(predicate, 'actor', 'person'),
     at(predicate, 'approver', 'id'),
     at(predicate, 'person'),
     ...approvers,

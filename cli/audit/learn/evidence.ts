@@ -32,7 +32,7 @@ export interface Sender {
   /** The group by which a deliverer names jobs of GitLab, since each job has a user of its own. */
   readonly group: string | undefined;
   readonly all: Count;
-  /** Whether any write came from a tool or was approved. */
+  /** Whether any write came from a tool or created an approved object. */
   isDelivering: boolean;
   /** The writes with tools that the Project does not list for this user. */
   readonly undeclared: Count & { readonly tools: Set<Tool> };
@@ -58,7 +58,9 @@ export async function addWrite(evidence: Evidence, write: SeenWrite, project: Pr
   const sender = senderOf(evidence, actorOf({ user: request.user }, {}));
   count(sender.all, write);
   const tool = toolOf(write, sender.actor);
-  if (tool !== undefined || write.delivery === 'approved') sender.isDelivering = true;
+  // An approved update proves nothing: an autoscaler also returns to the approved number.
+  if (tool !== undefined || (write.delivery === 'approved' && request.operation === 'CREATE'))
+    sender.isDelivering = true;
   if (tool !== undefined) {
     const listed = deliverersOf(request.user, project, environment.name);
     if (

@@ -104,6 +104,7 @@ it('tells which rules read the user, the time or attestations in any definition'
   const sources = [
     native('who', `${plain}deny contains "y" if not "admins" in input.request.userInfo.groups`),
     native('when', `${plain}late if input.context.time > "2027"\ndeny contains "y" if late`),
+    native('asks', `${plain}deny contains "y" if input.context.actor.person == "x"`),
     native('clock', 'deny contains "y" if time.now_ns() > 0'),
     native('signed', 'deny contains "y" if count(object.get(input, "claims", [])) == 0'),
     native('plain', `# userInfo is not read\n${plain}`),
@@ -111,5 +112,5 @@ it('tells which rules read the user, the time or attestations in any definition'
   const modules = await toolchain.parse(sources);
   const entries = withCircumstances(entriesOf(modules, { names: [], all: false }), modules, sources);
   const marked = entries.filter(({ rule }) => rule.readsCircumstances).map(({ rule }) => rule.code);
-  expect(marked.sort()).toEqual(['own.clock', 'own.signed', 'own.when', 'own.who']);
+  expect(marked.sort()).toEqual(['own.asks', 'own.clock', 'own.signed', 'own.when', 'own.who']);
 });

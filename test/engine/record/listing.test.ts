@@ -109,4 +109,12 @@ describe('the relations of a record', () => {
       ['actor', 'deliverer "argo" (asserted)'],
     ]);
   });
+
+  it('name the person and the source behind an actor', () => {
+    const source = { kind: 'Application', name: 'shop', trust: 'claimed' };
+    const actor = { class: 'deliverer', id: 'a', trust: 'asserted', person: 'bob', source };
+    expect(relationsOf(readDecision(statementWith({ actor })))).toEqual([
+      ['actor', 'deliverer "a" (asserted), as "bob", from Application "shop" (claimed)'],
+    ]);
+  });
 });
