@@ -11,7 +11,7 @@ import { LAUNCHER } from './serve.ts';
 
 const DOCS = join(import.meta.dirname, '..', '..', 'docs');
 const BLOCK = /^<!-- cluster: (\S+) exit ([\d ]+) -->\n```sh\n([\s\S]*?)^```$/gm;
-const PATIENCE_MS = 300_000;
+const PATIENCE_MS = 180_000;
 
 /** The folder that commands run in, and the variables that they see, such as KUBECONFIG. */
 export interface Terminal {
@@ -80,7 +80,7 @@ export function scriptOf(page: string): Script {
         const { code, output } = await runCommand(command, terminal);
         if (code !== block.exits[index])
           throw new Error(
-            `docs/${page}: exit code ${code} instead of ${block.exits[index]}\n$ ${command}\n${output}`,
+            `docs/${page}: exit code ${code} instead of ${block.exits[index]}\n$ ${command}\n${output.slice(-4000)}`,
           );
         outputs.push(output);
       }

@@ -15,13 +15,13 @@ import type { NamedSet } from './named.ts';
  * @throws {UsageError} if the ledger knows no such cluster, or several
  */
 export async function effectiveIn(
-  { args, environment, io }: SigningContext,
+  { args, environment, found: { project }, io }: SigningContext,
   newUid: string,
 ): Promise<readonly NamedSet[]> {
   const clusters = await withReader(args, ({ rows }, state) => {
-    const keys = trustOf(args.text('trust') ?? join(state, 'trust.json'), undefined).keys.map(
-      ({ der }) => der,
-    );
+    const own = trustOf(args.text('trust') ?? join(state, 'trust.json'), undefined).keys;
+    const earlier = projectTrust(project).keys.filter(({ name }) => project.webhookKeys?.includes(name));
+    const keys = [...own, ...earlier].map(({ der }) => der);
     return effectiveSets(rows, { environment: environment.name, keys });
   });
   const from = args.text('from');
