@@ -39,14 +39,17 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
   const isComplete = ({ set }: Approved): Promise<void> => stage.logged(`"set":"${set}","status":"complete"`);
   const sets: Approved[] = [];
 
-  const day = (title: string, live: () => Promise<unknown>): Promise<void> =>
-    tally.check(title, async () => {
+  async function day(title: string, live: () => Promise<unknown>): Promise<void> {
+    const failed = tally.failed();
+    await tally.check(title, async () => {
       await live();
       const intruder = cluster.person('mallory');
       await Promise.all(ATTEMPTS.map(([step, args, input]) => denied(intruder, `delivery.${step}`, args, input)));
       pass(24);
       return undefined;
     });
+    if (tally.failed() > failed) throw new Error('the other days build on this one');
+  }
 
   /** Loses the node of a pod, and waits until all pods run elsewhere. */
   async function survive(replicas: number): Promise<void> {

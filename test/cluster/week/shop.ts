@@ -20,7 +20,7 @@ export function shop(version: 1 | 2): readonly object[] {
   const scaled = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' } };
   return [
     object('v1', 'ConfigMap', `settings-${version}`, { data: { version: String(version) } }),
-    object('v1', 'Secret', 'database', { stringData: { password: 'TEST' } }),
+    object('v1', 'Secret', 'database', { stringData: { password: '<path:shop/database#password>' } }),
     object('v1', 'Service', 'web', { spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } }),
     object('networking.k8s.io/v1', 'NetworkPolicy', 'closed', { spec: { podSelector: {} } }),
     object('apps/v1', 'Deployment', 'web', {
