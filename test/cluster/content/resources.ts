@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The kinds that an API server stores, and the paths of their objects.
 import { at, listAt, textAt, textsAt } from '../../../attest/members.ts';
-import { type Access, must } from '../api.ts';
+import { type Access, call, must } from '../api.ts';
 
 export interface Resources {
   /** `<apiVersion> <kind>` of each kind that can be created and listed. */
@@ -22,7 +22,7 @@ export async function discover(access: Access): Promise<Resources> {
   const paths = new Map<string, (namespace: string) => string>();
   for (const version of ['v1', ...versions]) {
     const base = version === 'v1' ? '/api/v1' : `/apis/${version}`;
-    for (const resource of listAt(await must(access, 'GET', base), 'resources')) {
+    for (const resource of listAt((await call(access, 'GET', base)).body, 'resources')) {
       const verbs = textsAt(resource, 'verbs');
       if (!verbs.includes('create') || !verbs.includes('list')) continue;
       const scope = (namespace: string): string =>

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// `node test/bench/content.ts` times the comparison of content on requests that a real API server sent. One request is what the webhook
+// does for it: the changes of an update, the comparison and the images.
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { parseAllDocuments } from 'yaml';
+import { changesOf, compareContent, foreignImages, marksOf } from '../../engine/content/index.ts';
+import { admitted, approved } from '../engine/content/objects.ts';
+
+const WARM_UP = 1000;
+const RUNS = 5000;
+
+const read = (name: string): string => readFileSync(resolve(import.meta.dirname, '../webhook/samples', name), 'utf8');
+const manifests = parseAllDocuments(read('applied.yaml')).map((one) => one.toJS());
+const mutations = [marksOf(['flux'])];
+const images = new Set<string>();
+
+const started = performance.now();
+const expected = await approved(manifests);
+console.log(`defaults of ${manifests.length} objects, with the start of the thread: ${Math.round(performance.now() - started)} ms`);
+
+for (const line of read('reviews.jsonl').trim().split('\n')) {
+  const { operation, object, oldObject, name, dryRun } = JSON.parse(line).request;
+  const one = expected[manifests.findIndex(({ kind, metadata }) => kind === object.kind && metadata.name === name)];
+  if (one === undefined || dryRun) continue;
+  const [given, old] = [admitted(object), oldObject ? admitted(oldObject) : undefined];
+  const times = Array.from({ length: WARM_UP + RUNS }, () => {
+    const before = performance.now();
+    if (old !== undefined) changesOf(old, given, mutations);
+    compareContent(one, { given, old, mutations });
+    foreignImages(given.value, images, mutations);
+    return performance.now() - before;
+  });
+  const sorted = times.slice(WARM_UP).sort((a, b) => a - b);
+  const at = (share: number): string | undefined => sorted[Math.floor(RUNS * share)]?.toFixed(3);
+  console.log(`${operation} ${object.kind}, ${given.json.length} bytes: median ${at(0.5)} ms, p99 ${at(0.99)} ms`);
+}
