@@ -83,11 +83,13 @@ async function byTemplate(claim: Claim): Promise<Outcome> {
   const missing = (owner: JsonObject): readonly ChangedPath[] =>
     missingFromTemplate({ owner, made, mutations });
   const watched = { ...reference, namespace: request.namespace };
-  if (stored.watched(watched).some((owner) => uidOf(owner) === reference.uid && missing(owner).length === 0))
-    return passed(why, watched);
+  const isWatched = (): boolean =>
+    stored.watched(watched).some((owner) => uidOf(owner) === reference.uid && missing(owner).length === 0);
+  if (isWatched()) return passed(why, watched);
   return withOwner(claim, async (owner, place) => {
     const changes = missing(owner);
-    if (changes.length === 0) return passed(why, place);
+    // The API server may be ahead of the controller, and the watch may have seen the controller's version meanwhile.
+    if (changes.length === 0 || isWatched()) return passed(why, place);
     const revision = revisionOf(made, place);
     if (revision === undefined) return differing(place, changes);
     const read = await stored.read(revision);

@@ -243,6 +243,13 @@ describe('a write of a controller', () => {
     },
   );
 
+  it('passes if the watch sees its template while the API server already has the next one', async () => {
+    const seen = [[], [{ ...WEB, spec: templateOf('web:0') }]];
+    const stored = { ...STORED, watched: () => seen.shift() ?? [] };
+    const request = writeOf(system('deployment-controller'), { object: setOf('web:0') });
+    expect(await resultOf(request, stored)).toBe('allow apps/Deployment/shop/web');
+  });
+
   it('passes for addresses and tokens, but not for other Secrets', async () => {
     const requests = [
       writeOf('system:apiserver', { object: objectOf('networking.k8s.io/v1/IPAddress', '10.0.0.1') }),
