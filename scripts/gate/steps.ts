@@ -58,6 +58,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 20,
   },
   {
+    name: 'cluster-delivery',
+    command: npm('test:cluster', '--', 'actors'),
+    about: [...CLUSTER, 'engine/actor', 'engine/content', 'engine/delivery', 'cli/audit', 'docs/actors.md'],
+    minutes: 20,
+  },
+  {
     name: 'container image',
     command: npm('test:container'),
     about: ['deploy', 'cli/launcher.cjs', 'test/container'],
