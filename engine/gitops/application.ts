@@ -6,6 +6,7 @@ import { at, isRecord, listAt, textAt } from '../../attest/members.ts';
 import { isProtected } from '../context/delivery.ts';
 import { environmentOfNamespace } from '../context/namespaces.ts';
 import type { Project } from '../context/project.ts';
+import { compact } from './spelling.ts';
 
 type Environments = Pick<Project, 'environments'>;
 
@@ -74,16 +75,6 @@ export function syncedRevisions(application: unknown): readonly string[] {
     { length: Math.max(sources.length, 1) },
     (_, index) => textAt(stated[index]) ?? textAt(sources[index], 'targetRevision') ?? 'HEAD',
   );
-}
-
-/** Removes the empty values that Go leaves out or adds when it copies a source. */
-function compact(value: unknown): unknown {
-  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(compact);
-  if (!isRecord(value)) return value || undefined;
-  const kept = Object.entries(value)
-    .map(([key, inner]) => [key, compact(inner)] as const)
-    .filter(([, inner]) => inner !== undefined);
-  return kept.length === 0 ? undefined : Object.fromEntries(kept);
 }
 
 const sourcesIn = (holder: unknown): readonly unknown[] =>

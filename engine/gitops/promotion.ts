@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Judges the commands of `kubectl argo rollouts`. A promotion requires that the Rollout is still the approved one.
+import { isDeepStrictEqual } from 'node:util';
 import { at, isRecord, type Members } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import type { AdmittedObject, WriteRequest } from '../actor/request.ts';
@@ -8,12 +9,16 @@ import type { JsonObject } from '../manifest/index.ts';
 import { exactText, parseExact } from '../record/canonical.ts';
 import { changesOnly, type Gate, type GateResult, type Live, resultsOf } from './gate.ts';
 import { isPromotion, rolloutControllers } from './rollout.ts';
+import { spelledLike } from './spelling.ts';
 
 /** The fields of a Rollout that pause, resume and restart it. */
 export const ROLLOUT_FIELDS = ['/spec/paused', '/spec/restartAt'];
 
 /** The members of `spec` that change while a Rollout runs, without changing what a promotion releases. */
 const OPERATED = ['paused', 'restartAt', 'replicas'];
+
+/** The prefix of the controller's annotations. */
+const OWN_PREFIX = 'rollout.argoproj.io/';
 
 const { pass, deny } = resultsOf('delivery.promotion');
 
@@ -22,15 +27,16 @@ export function promotionGate(request: WriteRequest, project: ProjectDelivery): 
   const { object, old, subResource, namespace, user, id } = request;
   if (object === undefined || old === undefined || (subResource ?? 'status') !== 'status') return undefined;
   const isStatus = subResource === 'status';
-  const isComplete = isStatus || changesOnly(request, ROLLOUT_FIELDS);
+  const isOwn =
+    rolloutControllers(project).includes(user.username) && (isStatus || isBookkeeping(request, old, object));
+  const isComplete = isStatus || isOwn || changesOnly(request, ROLLOUT_FIELDS);
   const gate = (needsRules: boolean, judge: Gate['judge']): Gate => ({
     ...(namespace === undefined ? {} : { namespace }),
     isComplete,
     needsRules,
     judge,
   });
-  if (isStatus && rolloutControllers(project).includes(user.username))
-    return gate(false, () => pass('the Rollouts controller writes the status'));
+  if (isOwn) return gate(false, () => pass('the Rollouts controller notes its progress'));
   if (isPromotion(old.value, object.value)) return gate(true, (live) => judgePromotion(object, id, live));
   if (!isComplete) return undefined;
   return gate(!isStatus, () => pass('aborting, retrying, pausing or restarting a Rollout needs no record'));
@@ -52,19 +58,31 @@ function judgePromotion(rollout: AdmittedObject, id: string, live: Live): GateRe
   return { findings: [...findings, ...(first !== undefined && 'findings' in first ? first.findings : [])] };
 }
 
-const specOf = (object: unknown): Members => {
-  const spec = at(object, 'spec');
-  return isRecord(spec) ? spec : {};
-};
-
-/** The Rollout with the approved metadata and operated fields. Deliverers, autoscalers and the controller have written to those since. */
+/** The Rollout with the approved metadata, spelling and operated fields. Deliverers, autoscalers and the controller have changed those since. */
 function comparable(rollout: AdmittedObject, approvedJson: Uint8Array): AdmittedObject {
-  const [given, approved] = [parseExact(rollout.json), parseExact(approvedJson)];
+  const approved = parseExact(approvedJson);
+  const stated = at(approved, 'spec');
+  const given = Object.entries(spelledLike(stated, at(parseExact(rollout.json), 'spec')));
   const spec = Object.fromEntries([
-    ...Object.entries(specOf(given)).filter(([key]) => !OPERATED.includes(key)),
-    ...Object.entries(specOf(approved)).filter(([key]) => OPERATED.includes(key)),
+    ...given.filter(([key]) => !OPERATED.includes(key)),
+    ...OPERATED.map((key) => [key, at(stated, key)]).filter(([, value]) => value !== undefined),
   ]);
   const text = exactText({ ...(isRecord(approved) ? approved : {}), spec });
   const value: JsonObject = parseJson(text);
   return { json: Buffer.from(text), value };
+}
+
+/** Whether an update only notes the revision or the default of one replica. The controller writes the whole Rollout back for that. */
+function isBookkeeping(request: WriteRequest, old: AdmittedObject, rollout: AdmittedObject): boolean {
+  const [before, after] = [at(parseExact(old.json), 'spec'), at(parseExact(rollout.json), 'spec')];
+  const withReplicas = (spec: unknown): Members => ({ replicas: 1, ...(isRecord(spec) ? spec : {}) });
+  const foreign = ({ value }: AdmittedObject): readonly unknown[] =>
+    Object.entries(Object(at(value, 'metadata', 'annotations'))).filter(
+      ([key]) => !key.startsWith(OWN_PREFIX),
+    );
+  return (
+    changesOnly(request, ['/spec', '/metadata/annotations']) &&
+    isDeepStrictEqual(foreign(old), foreign(rollout)) &&
+    isDeepStrictEqual(spelledLike(withReplicas(before), withReplicas(after)), withReplicas(before))
+  );
 }

@@ -8,12 +8,22 @@ import { setOf, writeOf } from './requests.ts';
 
 const ID = 'argoproj.io/Rollout/shop/shop';
 const spec = { replicas: 2, template: { image: 'web:2' } };
-const approved = { apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', metadata: { name: 'shop' }, spec };
 const status = { currentStepIndex: 1, stableRS: 'old', pauseConditions: [{ reason: 'CanaryPauseStep' }] };
 const derived = [{ user: 'rollouts', kinds: ['apps/ReplicaSet'], owner: 'argoproj.io/Rollout' }];
 const STATUS = { subResource: 'status' };
 
-function judged(old: JsonObject, change: JsonObject, more: Partial<WriteRequest> = {}) {
+function judged(
+  old: JsonObject,
+  change: JsonObject,
+  more: Partial<WriteRequest> = {},
+  stated: object = spec,
+) {
+  const approved = {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'Rollout',
+    metadata: { name: 'shop' },
+    spec: stated,
+  };
   const set = setOf(undefined, { [ID]: approved });
   const gate = gateOf(writeOf('Rollout', [old, { ...old, ...change }], more), { environments: [], derived });
   const result = gate?.judge({
@@ -58,10 +68,48 @@ describe('a promotion', () => {
     (username) => {
       const by = { ...STATUS, user: { username, groups: [], extra: {} } };
       expect(judged({ spec: unapproved, status }, { status: { currentStepIndex: 2 } }, by)).toEqual([
-        'skip: the Rollouts controller writes the status',
+        'skip: the Rollouts controller notes its progress',
       ]);
     },
   );
+});
+
+describe('a Rollout that its controller has written back', () => {
+  const pod = (container: JsonObject, more: JsonObject = {}) => ({
+    spec: {
+      containers: [{ name: 'web', securityContext: { allowPrivilegeEscalation: false }, ...container }],
+      ...more,
+    },
+  });
+  const stated = {
+    minReadySeconds: 0,
+    template: pod({ resources: { limits: { cpu: 0.5 } } }, { hostPID: false }),
+  };
+  const limited = (cpu: string, more: JsonObject = {}) => ({
+    template: { metadata: {}, ...pod({ resources: { limits: { cpu } }, ...more }) },
+  });
+  const [same, changed] = [limited('500m'), [limited('600m'), limited('500m', { securityContext: {} })]];
+  const by = (username: string) => ({ user: { username, groups: [], extra: {} } });
+  const noted = (key: string) => ({
+    metadata: { name: 'shop', namespace: 'shop', annotations: { [key]: '2' } },
+  });
+
+  it('passes for the controller, if it has only another spelling, one replica and a revision', () => {
+    const write = (change: JsonObject, user = 'rollouts') => judged({ spec: stated }, change, by(user));
+    const own = { spec: { ...same, replicas: 1 }, ...noted('rollout.argoproj.io/revision') };
+    expect(write(own)).toEqual(['skip: the Rollouts controller notes its progress']);
+    const others = [
+      { ...own, ...noted('other') },
+      ...[{ ...same, replicas: 2 }, ...changed].map((spec) => ({ spec })),
+    ];
+    expect([write(own, 'carol'), ...others.map((one) => write(one))]).toEqual(Array(5).fill(undefined));
+  });
+
+  it('can be promoted, if it still means the approved one', () => {
+    const promoted = (spec: JsonObject) =>
+      judged({ spec, status }, { status: { ...status, promoteFull: true } }, STATUS, stated);
+    expect([same, ...changed].map(promoted)).toEqual([APPROVED, DENIED, DENIED]);
+  });
 });
 
 describe('other writes to a Rollout', () => {
