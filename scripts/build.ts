@@ -68,6 +68,7 @@ const THREADS = {
   reader_worker: 'webhook/connections/reader_worker.ts',
   checking_worker: 'webhook/checking/checking_worker.ts',
   applied_worker: 'webhook/applied/applied_worker.ts',
+  reading_worker: 'webhook/delivery/reading_worker.ts',
   auditing_worker: 'webhook/audit/auditing_worker.ts',
   proving_worker: 'webhook/claims/proving_worker.ts',
 };
