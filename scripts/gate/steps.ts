@@ -59,8 +59,19 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'cluster-delivery',
-    command: npm('test:cluster', '--', 'actors'),
-    about: [...CLUSTER, 'engine/actor', 'engine/content', 'engine/delivery', 'cli/audit', 'docs/actors.md'],
+    command: npm('test:cluster', '--', 'actors', 'wait'),
+    about: [
+      ...CLUSTER,
+      'engine/actor',
+      'engine/content',
+      'engine/delivery',
+      'cli/audit',
+      'docs/actors.md',
+      'engine/gitops',
+      'cli/wait',
+      'docs/wait.md',
+      'docs/argo-gates.md',
+    ],
     minutes: 20,
   },
   {
