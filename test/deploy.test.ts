@@ -100,6 +100,36 @@ describe('the chart', () => {
     );
   });
 
+  it('pins a signed Project in arguments, and mounts neither a Project nor parameters', async () => {
+    const signedProject = {
+      reference: 'oci://a.example/b:c',
+      keys: ['one\ntwo'],
+      minRelease: 3,
+      name: 'project/b/d',
+    };
+    const registries = { credentialsSecret: 'pull', privateHosts: ['a.example'] };
+    const values = { warnOnly: false, signedProject, registries, bootstrapNamespaces: ['flux-system'] };
+    const objects = objectsOf(await renderChart(renderer, [IMAGE, JSON.stringify(values)]));
+    const { args, env, mounts } = podOf(objects);
+    expect(args.slice(8, -1)).toEqual([
+      '--exempt-namespace=flux-system',
+      '--project=oci://a.example/b:c',
+      '--project-key=one\ntwo',
+      '--project-min-release=3',
+      '--project-name=project/b/d',
+      '--refresh=60',
+      '--allow-private=a.example',
+    ]);
+    expect([parseVerb(serve, args.slice(1)).positionals, env.at(-1), mounts.map(({ name }) => name)]).toEqual(
+      [[], { name: 'DOCKER_CONFIG', value: '/etc/registries' }, ['state', 'tmp', 'api-access', 'registries']],
+    );
+  });
+
+  it('renders the same without the values that an earlier release lacks', async () => {
+    const lacking = { signedProject: null, registries: null, bootstrapNamespaces: null, owners: null };
+    expect(await renderChart(renderer, [EVERYTHING, JSON.stringify(lacking)])).toBe(everything);
+  });
+
   it('keeps each byte of the Project and its files', () => {
     const { project, files } = parse(EVERYTHING);
     const found = objectsOf(everything).find(({ metadata }) => metadata.name === 'countersign-project');

@@ -50,7 +50,7 @@ export function examineCluster(examination: Examination): Promise<readonly Diagn
       registration,
       casOf(stored, now),
       ...(await attempt('rules', () => examineRules(examination, stored))),
-      ...(await attempt('namespaces', () => examinePath(examination, stored.webhooks[0]))),
+      ...(await attempt('namespaces', () => examinePath(examination, stored))),
     ];
   });
 }
@@ -73,7 +73,12 @@ async function examineRules(
 }
 
 /** Examines the way from the API server to a stored record. */
-async function examinePath({ api, project }: Examination, webhook: unknown): Promise<readonly Diagnosis[]> {
+async function examinePath(
+  { api, project }: Examination,
+  stored: StoredConfiguration,
+): Promise<readonly Diagnosis[]> {
+  const [webhook] = stored.webhooks;
+  const bootstrap = stored.annotation('bootstrap')?.split(',');
   const namespaces = await allAt(api, '/api/v1/namespaces');
   const selected = namespaces.filter((one) => selects(at(webhook, 'namespaceSelector'), labelsOf(one)));
   const judged = new Set(selected.map(nameOf));
@@ -83,7 +88,7 @@ async function examinePath({ api, project }: Examination, webhook: unknown): Pro
   const active = selected.filter((one) => textAt(one, 'status', 'phase') === 'Active').map(nameOf);
   const first = [
     await probe(api, webhook, active.includes('default') ? 'default' : active[0]),
-    ...namespacesOf({ all: namespaces.map(nameOf), judged, own, project }),
+    ...namespacesOf({ all: namespaces.map(nameOf), judged, own, project, bootstrap }),
   ];
   if (own === undefined || service === undefined)
     return [

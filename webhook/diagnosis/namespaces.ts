@@ -10,18 +10,26 @@ export interface NamespaceFacts {
   /** The namespace of the webhook; undefined if it runs outside the cluster. */
   readonly own: string | undefined;
   readonly project: Project | undefined;
+  /** The exempt namespaces that have an environment on purpose, so that the audit judges them. */
+  readonly bootstrap?: readonly string[] | undefined;
 }
 
 /** Kubernetes creates these namespaces, and its own writes there are exempt. */
 const IDLE = ['kube-public', 'kube-node-lease'];
 
-export function namespacesOf({ all, judged, own, project }: NamespaceFacts): readonly Diagnosis[] {
+export function namespacesOf({
+  all,
+  judged,
+  own,
+  project,
+  bootstrap = [],
+}: NamespaceFacts): readonly Diagnosis[] {
   const { ok, warn, fail } = about('namespaces');
   const exempt = all.filter((name) => !judged.has(name));
   const vital = ['kube-system', own ?? ''].filter((name) => judged.has(name));
   const named = (project?.environments ?? [])
     .flatMap(({ namespaces = [] }) => namespaces)
-    .filter((name) => exempt.includes(name));
+    .filter((name) => exempt.includes(name) && !bootstrap.includes(name));
   const unmapped =
     project?.unmapped === 'deny' && !project.environments.some(asksCluster)
       ? [...judged].filter(
@@ -37,7 +45,7 @@ export function namespacesOf({ all, judged, own, project }: NamespaceFacts): rea
     named.length > 0 &&
       warn(
         `the Project has an environment for ${listed(named)}, but the configuration leaves it out`,
-        'remove the namespace from the Project or from --exempt-namespace',
+        'remove the namespace from the Project or from --exempt-namespace, or list it under bootstrapNamespaces of the chart',
       ),
     unmapped.length > 0 &&
       warn(

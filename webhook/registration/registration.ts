@@ -4,6 +4,7 @@ import type { Project } from '../../engine/context/project.ts';
 import type { Host, Teller } from '../../project/host.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
+import { UsageError } from '../../project/usage.ts';
 import {
   CA_FILES,
   ensureCertificate,
@@ -164,6 +165,8 @@ function inCluster(
   return {
     ...wanted,
     withKeys: async (open) => {
+      if (wanted.scope()?.protection !== undefined && ledger.url === undefined)
+        refuseSecondReplica(replica, configuration);
       const key = keys === undefined || settings.hasOwnKey ? await frame.key() : await keys.recordKey();
       signer = key.signer;
       if (keys === undefined) return open(key);
@@ -178,6 +181,15 @@ function inCluster(
     },
     start,
   };
+}
+
+/** The chart refuses such values, but somebody may scale its StatefulSet by hand. @throws {UsageError} */
+function refuseSecondReplica(replica: string, configuration: ConfigurationSettings | undefined): void {
+  if (configuration === undefined || /^(.+)-[1-9]\d?$/.exec(replica)?.[1] !== configuration.name) return;
+  throw new UsageError(
+    `${JSON.stringify(replica)} is a further replica with a ledger of its own, so the replicas would disagree about the approved sets in force`,
+    'scale the StatefulSet to 1, or give all replicas one ledger with --ledger postgres://…',
+  );
 }
 
 /** Adds the care of the keys to a pass, and logs a failure only once while it lasts. */

@@ -11,6 +11,8 @@ export const ANNOTATIONS = {
   renewCa: 'countersign.dev/renew-ca',
   /** Set by an operator. Each new value makes every replica renew its certificate. */
   renewCertificates: 'countersign.dev/renew-certificates',
+  /** Set by the chart: the exempt namespaces that have an environment for the audit, separated by commas. */
+  bootstrap: 'countersign.dev/bootstrap-namespaces',
   /** Set by servers: the public key that verifies their records, in PEM. */
   recordKey: 'countersign.dev/record-key',
   /** Set by servers (claim.ts). */

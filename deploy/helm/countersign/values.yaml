@@ -15,6 +15,18 @@ warnOnly: true
 
 # The text of your countersign.yaml: --set-file project=countersign.yaml. Without a Project, the pack "baseline" judges every namespace.
 project: ""
+# A Project that was signed and published, instead of "project". Nobody can then switch a check off by editing a ConfigMap.
+signedProject:
+  # oci://REGISTRY/REPOSITORY:TAG, with @sha256:… to pin one release.
+  reference: ""
+  # The public keys that may sign a release, as PEM. Required unless the reference has a digest.
+  keys: []
+  # The oldest release that a new pod accepts.
+  minRelease: 0
+  # The name that the release was signed with, if it was copied from another repository or tag.
+  name: ""
+  # The ConfigMaps that the Project names under namespacesFrom: [{namespace: platform, name: tenants}]
+  namespaceLists: []
 # The text of the files that the Project names, by their path from the Project file, such as policies/owner.rego or countersign.lock.
 files: {}
 # The parameters of the rules of "baseline", by rule. Only without a Project, because a Project has its own.
@@ -24,9 +36,18 @@ cluster: ""
 # How often the server loads Project, files, parameters and bundles again. It keeps the last good policies if the new ones are refused.
 refreshSeconds: 60
 
-# Namespaces that the webhook never judges, besides kube-system and its own. List those that it needs in order to start: its database,
-# the pod network and the storage driver.
+# For record sources, a signed Project, bundles and attestations in registries.
+registries:
+  # A Secret of yours of the type kubernetes.io/dockerconfigjson.
+  credentialsSecret: ""
+  # The registries that may have a private address, such as registry.corp.example:5000.
+  privateHosts: []
+
+# Namespaces that the webhook never judges, besides kube-system and its own.
 exemptNamespaces: []
+# Namespaces that a cluster needs before the webhook can start: those of its database, the pod network, the storage driver and Flux.
+# The webhook never blocks them, and the audit judges their objects. With a Project, each of them needs an environment.
+bootstrapNamespaces: []
 # Kinds that the webhook judges besides the usual ones and those that the policies name, as KIND.GROUP.
 judgeKinds: []
 
@@ -60,6 +81,11 @@ audit:
 inventory:
   # The resources of the kinds that the Project lists under "inventory". The server gets the right to list and watch them.
   # Example: [{apiGroups: [networking.k8s.io], resources: [ingresses]}]
+  resources: []
+
+owners:
+  # The resources of the kinds that the Project names as "owner" under "derived". The server gets the right to read single objects.
+  # Example: [{apiGroups: [cert-manager.io], resources: [certificates]}]
   resources: []
 
 metrics:
@@ -108,6 +134,7 @@ topologySpread:
   keys: [kubernetes.io/hostname, topology.kubernetes.io/zone]
   whenUnsatisfiable: ScheduleAnyway
 
+# A protected environment requires a memory limit of at least 768Mi: preparing an approved set takes about 200 MB for a moment.
 resources:
   requests: {cpu: 250m, memory: 384Mi}
   limits: {cpu: "2", memory: 1Gi}
@@ -128,7 +155,7 @@ podLabels: {}
 podAnnotations: {}
 serviceAccountAnnotations: {}
 
-# Further flags of countersign serve, variables and volumes: for a key in a KMS or the credentials of a registry, for example.
+# Further flags of countersign serve, variables and volumes: for a key in a KMS or a folder of record sources, for example.
 extraArgs: []
 extraEnv: []
 extraVolumes: []

@@ -28,6 +28,16 @@ const resources = (name: string): object => ({
   inventory: { resources: [{ apiGroups: [''], resources: [name] }] },
 });
 
+const GUARDED = { name: 'a', enforce: 'warn', require: ['record'], enforceRecord: 'warn' };
+const guarded = (members: object = {}): object => project({ environments: [GUARDED], ...members });
+const signed = (members: object): object => ({
+  warnOnly: false,
+  signedProject: { reference: 'oci://a.example/b:c', keys: ['MFkw'], ...members },
+});
+const CERTIFICATES = {
+  owners: { resources: [{ apiGroups: ['cert-manager.io'], resources: ['certificates'] }] },
+};
+
 /** A part of the message, the values that are refused, and the values that mend them. */
 const CASES: readonly (readonly [message: string, refused: object, mending: object])[] = [
   ['image.repository is missing', { image: { repository: '' } }, IMAGE],
@@ -74,6 +84,52 @@ const CASES: readonly (readonly [message: string, refused: object, mending: obje
   ['inventory.resources must not contain secrets', resources('secrets'), INGRESSES],
   ['/inventory/resources/0/resources/0', resources('*'), INGRESSES],
   ['more than one replica requires a ledger in PostgreSQL', { replicas: 2 }, POSTGRES],
+  ['would disagree about the approved sets', { ...guarded(), replicas: 2 }, POSTGRES],
+  ['denies objects without a record', environment({ ...GUARDED, enforceRecord: undefined }), guarded()],
+  [
+    'the record source "/changes/a" is on no volume',
+    guarded({ recordSources: [{ folder: '/changes/a' }] }),
+    { extraVolumeMounts: [{ name: 'a', mountPath: '/changes' }] },
+  ],
+  [
+    'owners.resources is empty',
+    guarded({ derived: [{ user: 'a' }, { owner: 'cert-manager.io/Certificate' }] }),
+    CERTIFICATES,
+  ],
+  [
+    'owners.resources must not contain secrets',
+    { owners: { resources: [{ apiGroups: [''], resources: ['secrets'] }] } },
+    CERTIFICATES,
+  ],
+  [
+    'requires 768Mi',
+    { ...guarded(), resources: { limits: { memory: '0.5Gi' } } },
+    { resources: { limits: { memory: '768Mi' } } },
+  ],
+  ['exclude each other', { ...signed({}), ...project({}) }, { project: '' }],
+  [
+    'signedProject.keys is empty',
+    signed({ keys: [] }),
+    { signedProject: { reference: 'oci://a.example/b@sha256:0' } },
+  ],
+  [
+    'require signedProject.keys',
+    signed({ reference: 'oci://a.example/b@sha256:0', keys: [], minRelease: 2 }),
+    signed({}),
+  ],
+  ['contains a private key', signed({ keys: ['-----BEGIN PRIVATE KEY-----'] }), signed({})],
+  ['cannot see whether a signed Project denies', { ...signed({}), warnOnly: true }, { warnOnly: false }],
+  ['no effect without a reference', signed({ reference: '' }), signed({})],
+  [
+    'the audit is off',
+    { bootstrapNamespaces: ['a'], audit: { everySeconds: 0 } },
+    { audit: { everySeconds: 60 } },
+  ],
+  [
+    '"flux-system" has no environment',
+    { bootstrapNamespaces: ['flux-system'], ...guarded() },
+    environment({ enforce: 'warn', namespaces: ['flux-*'] }),
+  ],
   ['postgres.url is missing', project({ ledger: POSTGRES.postgres }), POSTGRES],
   ['postgres.url must be a URL', { postgres: { url: 'db.example' } }, POSTGRES],
   ['postgres.url contains a password', { postgres: { url: 'postgres://a:b@db.example/c' } }, POSTGRES],

@@ -10,7 +10,7 @@ groups:
           summary: No replica of the webhook is ready, so the cluster refuses changes.
           description: Read the events and logs of its pods. To switch the webhook off, follow docs/recovery.md.
       - alert: CountersignUnreachable
-        expr: sum(rate(apiserver_admission_webhook_rejection_count{name="admit.countersign.dev", error_type="calling_webhook_error"}[5m])) > 0
+        expr: sum(rate(apiserver_admission_webhook_rejection_count{name=~".*admit.countersign.dev", error_type="calling_webhook_error"}[5m])) > 0
         for: 10m
         labels: {severity: critical}
         annotations:
@@ -30,6 +30,12 @@ groups:
         annotations:
           summary: The webhook configuration is missing or out of date, so changes may pass without a decision.
           description: If somebody switched the webhook off or deleted its configuration, follow docs/recovery.md. Otherwise read the event "registration" in the log.
+      - alert: CountersignCoverageGap
+        expr: max by (namespace) (countersign_coverage_gap_open{job="countersign"}) == 1 or time() - max by (namespace) (countersign_coverage_gap_timestamp_seconds{job="countersign"}) < 3600
+        labels: {severity: critical}
+        annotations:
+          summary: Changes could reach a protected environment without a decision or without a record, now or within the last hour.
+          description: Run "countersign records list --type coverage-gap", and compare the times with the audit log of the cluster.
       - alert: CountersignInventoryUnusable
         expr: countersign_inventory_usable{job="countersign"} == 0
         for: 2m
@@ -91,7 +97,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Records of {{ $labels.pod }} have waited more than 15 minutes in the stage {{ $labels.stage }}."
-          description: Check the database for the stage "spool", and the destinations of checkpoints for the stage "publishing".
+          description: Check the database for the stages "spool" and "memory", and the destinations of checkpoints for the stage "publishing".
       - alert: CountersignWatchStale
         expr: countersign_watch_age_seconds{job="countersign"} > 180
         for: 5m
@@ -99,6 +105,20 @@ groups:
         annotations:
           summary: "The watch {{ $labels.watch }} of {{ $labels.pod }} is out of date."
           description: Check that the pod reaches the API server and has the rights of the chart.
+      - alert: CountersignSourceStale
+        expr: countersign_record_source_age_seconds{job="countersign"} > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} cannot read the record source {{ $labels.source }}, so it misses new approvals and revocations."
+          description: Read the event "sources" in the log. Check the credentials of the registry and the NetworkPolicy.
+      - alert: CountersignSetIncomplete
+        expr: max by (namespace, environment) (countersign_incomplete_sets{job="countersign"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "An approved set in {{ $labels.environment }} is only partly applied, or has left objects behind."
+          description: Run "countersign records list --type applied". The statement names the missing and the extra objects.
       - alert: CountersignAuditStale
         expr: time() - max by (namespace) (countersign_audit_last_success_timestamp_seconds{job="countersign"}) > 3 * 300 or max by (namespace) (countersign_audit_complete{job="countersign"}) == 0 or max by (namespace) (countersign_audit_leader{job="countersign"}) == 0
         for: 30m

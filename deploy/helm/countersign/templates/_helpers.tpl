@@ -46,9 +46,26 @@ rbac.authorization.k8s.io: [roles, clusterroles, rolebindings, clusterrolebindin
 networking.k8s.io: [ingresses, networkpolicies]
 {{- end }}
 
+{{- /* An upgrade with --reuse-values lacks the values that its release did not have. Parentheses let a template read them all the same. */ -}}
+{{- /* Not empty if the server has a Project. */ -}}
+{{- define "countersign.hasProject" -}}
+{{- if or .Values.project (.Values.signedProject).reference }}true{{ end }}
+{{- end }}
+
+{{- /* Not empty if an environment of this cluster requires a record. The chart cannot read a signed Project, so that one always counts. */ -}}
+{{- define "countersign.isProtected" -}}
+{{- if (.Values.signedProject).reference }}true{{ end }}
+{{- range (.Values.project | default "" | fromYaml).environments }}
+{{- if and (has "record" (.require | default list)) (or (not .cluster) (eq (toString .cluster) (toString $.Values.cluster))) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- /* What the environments of this cluster read from the API server: the labels of namespaces, and ConfigMaps by their namespace. */ -}}
 {{- define "countersign.projectReads" -}}
-{{- $reads := dict "namespaces" false "configMaps" dict }}
+{{- $reads := dict "namespaces" (not (empty (.Values.signedProject).reference)) "configMaps" dict }}
+{{- range (.Values.signedProject).namespaceLists }}
+{{- $_ := set $reads.configMaps .namespace (append (get $reads.configMaps .namespace | default list) .name | uniq) }}
+{{- end }}
 {{- range (.Values.project | default "" | fromYaml).environments }}
 {{- if or (not .cluster) (eq (toString .cluster) (toString $.Values.cluster)) }}
 {{- if hasKey . "namespaceSelector" }}{{ $_ := set $reads "namespaces" true }}{{ end }}

@@ -9,7 +9,7 @@
 - --register
 - --configuration={{ .Values.name }}
 - --service={{ .Values.name }}
-{{- range .Values.exemptNamespaces }}
+{{- range concat (.Values.exemptNamespaces | default list) (.Values.bootstrapNamespaces | default list) | uniq }}
 - --exempt-namespace={{ . }}
 {{- end }}
 {{- range .Values.judgeKinds }}
@@ -17,10 +17,26 @@
 {{- end }}
 {{- if .Values.project }}
 - --project=/etc/project/countersign.yaml
+{{- else if (.Values.signedProject).reference }}
+{{- with .Values.signedProject }}
+- {{ printf "--project=%s" .reference | quote }}
+{{- range .keys }}
+- {{ printf "--project-key=%s" . | quote }}
+{{- end }}
+{{- with .minRelease }}
+- --project-min-release={{ int . }}
+{{- end }}
+{{- with .name }}
+- {{ printf "--project-name=%s" . | quote }}
+{{- end }}
+{{- end }}
 {{- else }}
 - --parameters=/etc/countersign/parameters.yaml
 {{- end }}
 - --refresh={{ int .Values.refreshSeconds }}
+{{- range (.Values.registries).privateHosts }}
+- {{ printf "--allow-private=%s" . | quote }}
+{{- end }}
 {{- if and .Values.warnOnly (not .Values.project) }}
 - --warn
 {{- end }}
@@ -56,6 +72,9 @@
 - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: {{ quote .name }}, key: {{ quote .key }}}}}
 {{- end }}
 {{- end }}
+{{- if (.Values.registries).credentialsSecret }}
+- {name: DOCKER_CONFIG, value: /etc/registries}
+{{- end }}
 {{- range $name, $value := .Values.otel }}
 - {name: {{ $name }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | toJson }}}
 {{- end }}
@@ -68,7 +87,10 @@
 - {name: state, mountPath: /state}
 - {name: tmp, mountPath: /tmp}
 - {name: api-access, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
-{{- if not .Values.project }}
+{{- if (.Values.registries).credentialsSecret }}
+- {name: registries, mountPath: /etc/registries, readOnly: true}
+{{- end }}
+{{- if not (include "countersign.hasProject" .) }}
 - {name: parameters, mountPath: /etc/countersign, readOnly: true}
 {{- end }}
 {{- if or .Values.project .Values.files }}
@@ -93,7 +115,11 @@
     sources:
       - serviceAccountToken: {path: token, expirationSeconds: 3600}
       - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
-{{- if not .Values.project }}
+{{- with (.Values.registries).credentialsSecret }}
+- name: registries
+  secret: {secretName: {{ quote . }}, items: [{key: .dockerconfigjson, path: config.json}]}
+{{- end }}
+{{- if not (include "countersign.hasProject" .) }}
 - name: parameters
   configMap: {name: {{ .Values.name }}-parameters}
 {{- end }}

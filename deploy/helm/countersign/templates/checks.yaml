@@ -16,7 +16,7 @@
 {{- if and .Values.project (ne (toString $project.kind) "Project") }}
 {{- fail (printf "project must be the text of a countersign.yaml (%s): use --set-file project=countersign.yaml" ($project.Error | default "it lacks kind: Project")) }}
 {{- end }}
-{{- if and .Values.project .Values.parameters }}
+{{- if and (include "countersign.hasProject" .) .Values.parameters }}
 {{- fail "parameters has no effect with a Project: move them to the packs of the Project, and add --set parameters=null" }}
 {{- end }}
 {{- if hasKey $files "countersign.yaml" }}
@@ -42,7 +42,7 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if not (or $project.policies (regexMatch "(^| )(--policy|-p)([ =]|$)" (join " " .Values.extraArgs))) }}
+{{- if not (or $project.policies (.Values.signedProject).reference (regexMatch "(^| )(--policy|-p)([ =]|$)" (join " " .Values.extraArgs))) }}
 {{- range keys $files | sortAlpha }}
 {{- if hasSuffix ".rego" . }}
 {{- fail (printf "nothing loads the rule %q of files: name it under \"policies\" of a Project, or add --policy=/etc/project/%s to extraArgs" . .) }}
@@ -69,6 +69,9 @@
 {{- end }}
 
 {{- if and (gt (int .Values.replicas) 1) (not .Values.postgres.url) }}
+{{- if include "countersign.isProtected" . }}
+{{- fail "replicas with separate ledgers would disagree about the approved sets in force: set postgres.url, or set replicas to 1" }}
+{{- end }}
 {{- fail "more than one replica requires a ledger in PostgreSQL: set postgres.url, or set replicas to 1" }}
 {{- end }}
 {{- /* `lookup` finds objects only if Helm itself talks to the cluster. */}}
@@ -90,7 +93,7 @@
 {{- end }}
 {{- with regexFind "[@/][a-z0-9.-]+\\.svc([.:/?]|$)" .Values.postgres.url }}
 {{- $namespace := regexReplaceAll "\\.svc.?$" . "" | splitList "." | last }}
-{{- if not (has $namespace (concat (list $.Release.Namespace "kube-system") ($.Values.exemptNamespaces | default list))) }}
+{{- if not (has $namespace (concat (list $.Release.Namespace "kube-system") ($.Values.exemptNamespaces | default list) ($.Values.bootstrapNamespaces | default list))) }}
 {{- fail (printf "the database runs in the namespace %q, so the webhook would refuse its pods while it is down: add that namespace to exemptNamespaces" $namespace) }}
 {{- end }}
 {{- end }}
@@ -126,7 +129,7 @@
 {{- if hasKey (.Values.podLabels | default dict) "app.kubernetes.io/name" }}
 {{- fail "podLabels must not contain app.kubernetes.io/name, which selects the pods: set the value name instead" }}
 {{- end }}
-{{- $values := dict "--state" "persistence" "--ledger" "postgres.url" "--project" "project" "--parameters" "parameters" "--warn" "warnOnly" "--cluster" "cluster" "--refresh" "refreshSeconds" "--secret" "keysInSecret" "--audit-every" "audit.everySeconds" "--metrics-token-file" "metrics.tokenSecret" "--configuration" "name" "--service" "name" }}
+{{- $values := dict "--state" "persistence" "--ledger" "postgres.url" "--project" "project" "--project-key" "signedProject.keys" "--project-min-release" "signedProject.minRelease" "--project-name" "signedProject.name" "--parameters" "parameters" "--warn" "warnOnly" "--cluster" "cluster" "--refresh" "refreshSeconds" "--secret" "keysInSecret" "--audit-every" "audit.everySeconds" "--metrics-token-file" "metrics.tokenSecret" "--configuration" "name" "--service" "name" }}
 {{- range .Values.extraArgs }}
 {{- $flag := splitList "=" . | first }}
 {{- if hasKey $values $flag }}

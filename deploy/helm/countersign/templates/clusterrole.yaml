@@ -38,6 +38,35 @@ rules:
     resources: [namespaces]
     verbs: [get, list, watch]
   {{- end }}
+  {{- if include "countersign.isProtected" . }}
+  # In a protected environment, the template of its owner proves that an object comes from a controller.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [list, watch]
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [replicationcontrollers]
+    verbs: [list, watch]
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [get]
+  # Pods own their claims. The uid of the namespace kube-system identifies the cluster.
+  - apiGroups: [""]
+    resources: [pods, namespaces]
+    verbs: [get]
+  # Approved custom objects get the defaults of their definitions.
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    verbs: [list, watch]
+  {{- end }}
+  {{- range (.Values.owners).resources }}
+  # These objects own what declared operators write.
+  - apiGroups: {{ toJson .apiGroups }}
+    resources: {{ toJson .resources }}
+    verbs: [get]
+  {{- end }}
   {{- range .Values.inventory.resources }}
   # Rules read these objects as data.inventory.
   - apiGroups: {{ toJson .apiGroups }}

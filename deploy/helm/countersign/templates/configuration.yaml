@@ -9,3 +9,7 @@ metadata:
     argocd.argoproj.io/sync-wave: "1"
     # Without this annotation, AKS and the server would keep undoing each other's changes of namespaceSelector.
     admissions.enforcer/disabled: "true"
+    {{- with .Values.bootstrapNamespaces }}
+    # Tells countersign doctor that these namespaces are exempt on purpose, although they have an environment.
+    countersign.dev/bootstrap-namespaces: {{ join "," . | quote }}
+    {{- end }}

@@ -1,4 +1,4 @@
-{{- if not .Values.project }}
+{{- if not (include "countersign.hasProject" .) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
