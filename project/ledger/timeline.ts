@@ -6,6 +6,7 @@ import type { Row, Rows } from '../../attest/ledger/reading/index.ts';
 import { preAuthEncoding } from '../../attest/sign/envelope.ts';
 import { type Events, mayBeEvents, type Place, readEvents } from '../../engine/delivery/statements.ts';
 import { applyEvent, emptyTimeline, isInForce } from '../../engine/delivery/timeline.ts';
+import { closedEvents } from './closed.ts';
 
 /** The events of some entries of a ledger. */
 export interface EventsRead {
@@ -25,6 +26,8 @@ export interface EventsQuestion {
   readonly places?: readonly Place[];
   /** The first entry to read. Absent: as far back as the latest snapshot of each place requires. */
   readonly from?: number;
+  /** The state folder. Its index finds the events in closed and archived parts. Absent: these parts are not read. */
+  readonly state?: string;
 }
 
 const ROWS_AT_ONCE = 512;
@@ -33,28 +36,37 @@ const ROWS_AT_ONCE = 512;
 export const keyOfPlace = ({ environment, cluster }: Place): string =>
   JSON.stringify([environment, cluster.uid ?? cluster.name ?? '']);
 
-/** Reads events, the newest first. Archived parts are not read. Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT */
-export async function readTimelines(rows: Rows, { keys, places, from }: EventsQuestion): Promise<EventsRead> {
+/** Reads events, the newest first. Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT | ARCHIVE_* */
+export async function readTimelines(
+  rows: Rows,
+  { keys, places, from, state }: EventsQuestion,
+): Promise<EventsRead> {
   const size = await rows.size();
   const wanted = places && new Set(places.map(keyOfPlace));
   const snapshots = openSnapshots();
   const statements: EventsRead['statements'][number][] = [];
   let ignored = 0;
-  let first = from ?? (await rows.firstHere());
-  for (let end = size; end > first; end -= ROWS_AT_ONCE) {
-    for (const row of await rows.entries(Math.max(first, end - ROWS_AT_ONCE), end)) {
-      if (!mayBeEvents(row.payload)) continue;
-      if (!isSignedBy(row, keys)) {
-        ignored += 1;
-        continue;
-      }
-      const events = readEvents(row.payload);
-      if (events === undefined || wanted?.has(keyOfPlace(events)) === false) continue;
-      statements.push({ ...events, entry: row.number });
-      snapshots.add(events);
+  const take = (row: Row): void => {
+    if (!mayBeEvents(row.payload)) return;
+    if (!isSignedBy(row, keys)) {
+      ignored += 1;
+      return;
     }
-    if (from === undefined && wanted !== undefined) first = Math.max(first, snapshots.covered(wanted));
-  }
+    const events = readEvents(row.payload);
+    if (events === undefined || wanted?.has(keyOfPlace(events)) === false) return;
+    statements.push({ ...events, entry: row.number });
+    snapshots.add(events);
+  };
+  const needed = (): number => from ?? (wanted === undefined ? 0 : snapshots.covered(wanted));
+  const open = from ?? (await rows.firstHere());
+  for (let end = size; end > Math.max(open, needed()); end -= ROWS_AT_ONCE)
+    for (const row of await rows.entries(Math.max(open, needed(), end - ROWS_AT_ONCE), end)) take(row);
+  // The latest snapshot is in a closed part after `records archive --all`, or after a server was off for weeks.
+  if (state !== undefined && needed() < open)
+    for await (const row of closedEvents(rows, state, open)) {
+      if (row.number < needed()) break;
+      take(row);
+    }
   return { statements, size, ignored };
 }
 
@@ -99,9 +111,9 @@ export interface EffectiveSets {
 /** For each cluster that the ledger knows: the sets of an environment that are in force and not revoked. Rejects as `readTimelines` does */
 export async function effectiveSets(
   rows: Rows,
-  { environment, keys }: { readonly environment: string; readonly keys: readonly Uint8Array[] },
+  { environment, ...question }: Pick<EventsQuestion, 'keys' | 'state'> & { readonly environment: string },
 ): Promise<readonly EffectiveSets[]> {
-  const { statements } = await readTimelines(rows, { keys });
+  const { statements } = await readTimelines(rows, question);
   const own = statements.filter((one) => one.environment === environment);
   return [...Map.groupBy(own, keyOfPlace).values()].map((group) => {
     const timeline = emptyTimeline();

@@ -17,7 +17,7 @@ async function read(question: EventsQuestion): Promise<EventsRead> {
   if (question.from === undefined) await kept?.close();
   const rows = question.from === undefined ? await openRows(place) : (kept ?? (await openStoredRows(place)));
   try {
-    const found = await readTimelines(rows, question);
+    const found = await readTimelines(rows, { ...question, state: place.state });
     if (place.url !== undefined) connected = rows;
     return found;
   } finally {

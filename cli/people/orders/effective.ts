@@ -22,7 +22,7 @@ export async function effectiveIn(
     const own = trustOf(args.text('trust') ?? join(state, 'trust.json'), undefined).keys;
     const earlier = projectTrust(project).keys.filter(({ name }) => project.webhookKeys?.includes(name));
     const keys = [...own, ...earlier].map(({ der }) => der);
-    return effectiveSets(rows, { environment: environment.name, keys });
+    return effectiveSets(rows, { environment: environment.name, keys, state });
   });
   const from = args.text('from');
   const known = clusters.filter(({ cluster, sets }) => sets.length > 0 && cluster.uid !== newUid);

@@ -9,6 +9,8 @@ import { PACK_LIMITS } from '../../../cli/report/proofs.ts';
 import { readTar } from '../../../engine/archive/index.ts';
 import { appliedStatement, eventStatements } from '../../../engine/delivery/statements.ts';
 import { type Gap, gapStatement } from '../../../engine/record/gap.ts';
+import { openRows } from '../../../project/ledger/place.ts';
+import { effectiveSets } from '../../../project/ledger/timeline.ts';
 import { appendTo, newSigner, temporaryFolders, trustedKey, trustOf } from '../../attest/fixture.ts';
 import { predicateWith, statementWith } from '../../engine/record/fixture.ts';
 import { countersign } from '../world.ts';
@@ -18,6 +20,7 @@ afterAll(() => folders.removeAll());
 const state = folders.make();
 const trust = join(state, 'trust.json');
 
+const [signer, stranger] = [newSigner(), newSigner()];
 const ID = '019ab500-0000-7000-8000-000000000001';
 const SET = textAt(predicateWith(), 'set', 'digest', 'sha256') ?? '';
 const at = (clock: string): string => `2026-11-02T${clock}:00.000Z`;
@@ -39,7 +42,6 @@ const gap = (clock: string, more: Partial<Gap>): string =>
   });
 
 beforeAll(async () => {
-  const [signer, stranger] = [newSigner(), newSigner()];
   const ledger = openLedger({ directory: state, now: () => new Date('2026-10-01T00:00:00Z'), create: true });
   const started = {
     kind: 'started',
@@ -217,5 +219,12 @@ describe('retention', () => {
       'removed 1 of entries 0 to 7: * 1d\n',
     );
     expect((await records('list')).out.match(/^\d+/gm)?.join('')).toBe('87654321');
+    const rows = await openRows({ state });
+    const sets = await effectiveSets(rows, {
+      environment: 'production',
+      keys: [signer.publicKeyDer],
+      state,
+    }).finally(() => rows.close());
+    expect(sets).toMatchObject([{ sets: [{ set: SET, since: at('10:01') }] }]);
   });
 });

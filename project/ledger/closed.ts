@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+import { join } from 'node:path';
+import type { Row, Rows } from '../../attest/ledger/reading/index.ts';
+import { openSearch, type Page } from '../../attest/ledger/search/index.ts';
+import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
+import { TERMS_VERSION, termsOf } from '../../engine/record/summary.ts';
+
+const PAGE = 16;
+
+/**
+ * Yields the delivery events and applied statuses before an entry, the newest first. The index finds them, so only the archived parts that
+ * hold one are fetched. Rejects with {AttestError} LEDGER_* | ARCHIVE_*
+ */
+export async function* closedEvents(rows: Rows, state: string, end: number): AsyncGenerator<Row> {
+  const open = (file: string) => openSearch({ rows, termsOf, version: TERMS_VERSION, file });
+  // A restored copy of the state folder may be read-only.
+  const search = await open(join(state, 'index.sqlite3')).catch(() => open(':memory:'));
+  try {
+    await search.catchUp();
+    const terms = [
+      [DELIVERY_TYPES['delivery-event'], DELIVERY_TYPES.applied].map((value) => ({ name: 'type', value })),
+    ];
+    for (let before: number | undefined = end; before !== undefined; ) {
+      const page: Page = await search.page({ terms, before, limit: PAGE });
+      yield* page.rows;
+      before = page.next;
+    }
+  } finally {
+    search.close();
+  }
+}
