@@ -26,6 +26,7 @@ export const GAUGES = {
     'source',
     'kind',
   ],
+  incomplete_sets: ['Sets in force whose last applied status is partial or extra.', 'environment'],
   audit_leader: ['1 on the replica that runs the audits.'],
   audit_last_success_timestamp_seconds: ['When the last complete audit ended.'],
   audit_duration_seconds: ['How long the last complete audit took.'],

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Records that are written later, and the gaps that a server reports. The cluster part `coverage` has the same on a real API server.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { AttestError } from '../../attest/index.ts';
 import { at } from '../../attest/members.ts';
 import { openCoverage } from '../../webhook/coverage/index.ts';
+import { MEMORY_FILE } from '../../webhook/coverage/memory.ts';
 import type { Seen } from '../../webhook/coverage/watching.ts';
 import { openGauges } from '../../webhook/gauges.ts';
 import { newSigner, temporaryFolders } from '../attest/fixture.ts';
@@ -107,6 +110,21 @@ describe('a record that is written later', () => {
     world.isDown = false;
     await world.start().close();
     expect(world.gaps()).toEqual([['records-lost', minute(0), minute(2), 1]]);
+  });
+});
+
+describe('a crash while records wait', () => {
+  it('becomes a gap at the next start, without a number', async () => {
+    const [world, folder] = [openWorld(), folders.make()];
+    const crashed = world.start(folder);
+    world.isDown = true;
+    await crashed.recordLater(statement('a'), undefined);
+    await until(() => existsSync(join(folder, MEMORY_FILE)));
+    const restarted = openWorld();
+    restarted.minutes = 3;
+    await restarted.start(folder).close();
+    await crashed.close();
+    expect(restarted.gaps()).toEqual([['records-lost', minute(0), minute(3)]]);
   });
 });
 

@@ -37,13 +37,14 @@ export function openCoverage(options: CoverageOptions): Coverage {
   const { gauges, log, now, recording } = options;
   const memory = openMemory(options.state, log);
   const environments = () => options.scope()?.protection?.environments.filter(isProtected) ?? [];
+  const isActive = (): boolean => environments().length > 0;
   const book = openBook({ memory, recording, environments, gauges, log, now });
   const later = openLater({
     ...options,
     onLoss: ({ from, to, records }) =>
       book.report({ cause: 'records-lost', from: from.toISOString(), to: to.toISOString(), records }),
   });
-  publishLags(gauges, () => (environments().length > 0 ? { memory: later.lag() } : {}));
+  publishLags(gauges, () => (isActive() ? { memory: later.lag() } : {}));
   // The last run ended while records waited in its memory.
   const { waitingSince } = memory.read();
   if (waitingSince !== undefined)
@@ -62,7 +63,7 @@ export function openCoverage(options: CoverageOptions): Coverage {
       return queued;
     },
     watch: (configuration, signer) =>
-      watchConfiguration({ configuration, signer, memory, book, gauges, now }),
+      watchConfiguration({ configuration, signer, memory, book, isActive, gauges, now }),
     async close() {
       clearInterval(timer);
       await later.close();

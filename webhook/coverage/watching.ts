@@ -31,14 +31,19 @@ export interface WatchOptions {
   readonly signer: SealSigner;
   readonly memory: Memory;
   readonly book: Book;
+  /** Whether an environment is protected. Otherwise the watch does nothing. */
+  readonly isActive: () => boolean;
   readonly gauges: Gauges;
   readonly now: () => Date;
 }
 
 export function watchConfiguration(options: WatchOptions): ConfigurationWatch {
-  const { configuration, signer, memory, book, now } = options;
+  const { configuration, signer, memory, book, isActive, now } = options;
   let isReported = false;
-  options.gauges.publish('coverage_gap_open', () => Number(memory.read().open !== undefined));
+  // A gap that began under an earlier Project waits until an environment is protected again.
+  options.gauges.publish('coverage_gap_open', () =>
+    isActive() ? Number(memory.read().open !== undefined) : undefined,
+  );
   const sealIn = (stored: Seen | undefined) => readSeal(stored?.annotation('seal'), signer.publicKeyPem);
 
   function onWhole(version: NonNullable<Seen['version']>): void {
@@ -50,6 +55,7 @@ export function watchConfiguration(options: WatchOptions): ConfigurationWatch {
 
   return {
     see(stored) {
+      if (!isActive()) return;
       const [{ whole, open }, seal] = [memory.read(), sealIn(stored)];
       const version = stored?.version;
       // The memory also covers a seal of a replica with another record key.
@@ -63,16 +69,17 @@ export function watchConfiguration(options: WatchOptions): ConfigurationWatch {
       // No server has sealed this configuration yet, so the protection has not begun.
       if (last === undefined && open === undefined) return;
       const [from = ''] = [open?.from ?? last, now().toISOString()].sort();
-      const cause = worseOf(causeOf(stored), open?.cause ?? 'altered');
+      const cause = worseOf(causeOf(stored, open?.cause), open?.cause ?? 'altered');
       if (open?.cause !== cause) memory.write({ open: book.describe({ cause, from, configuration }) });
     },
     settle() {
       const { open } = memory.read();
-      if (open === undefined || isReported) return;
+      if (open === undefined || isReported || !isActive()) return;
       isReported = true;
       book.report({ cause: open.cause, from: open.from, configuration });
     },
     async sealFor(stored, isChanging) {
+      if (!isActive()) return undefined;
       const [{ version }, seal] = [stored, sealIn(stored)];
       if (version === undefined || (!isChanging && seal?.isSigned === true && isOf(seal, stored)))
         return undefined;
@@ -91,9 +98,11 @@ const isOf = (sighting: Sighting | undefined, stored: Seen | undefined): boolean
   sighting.uid === stored?.version?.uid &&
   sighting.generation === stored.version.generation;
 
-function causeOf(stored: Seen | undefined): GapCause {
+function causeOf(stored: Seen | undefined, before: GapCause | undefined): GapCause {
   if (stored === undefined) return 'missing';
-  if (stored.webhooks.length === 0) return stored.annotation('off') === undefined ? 'missing' : 'off';
+  // After the switch is removed, the webhooks stay empty until a server writes them.
+  const isOff = stored.annotation('off') !== undefined || before === 'off';
+  if (stored.webhooks.length === 0) return isOff ? 'off' : 'missing';
   return stored.webhooks.some((one) => textAt(one, 'failurePolicy') !== 'Fail')
     ? 'failures-ignored'
     : 'altered';

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { environmentOfNamespace, needsCluster } from '../../engine/context/namespaces.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { partsOf } from '../../engine/delivery/ids.ts';
+import { isInForce } from '../../engine/delivery/timeline.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import type { ClusterApi } from '../cluster/index.ts';
@@ -44,6 +45,8 @@ export interface Guard {
   partsFor(): Pick<DeliverFrame, 'timekeeper' | 'derivation' | 'definitions' | 'kindOf' | 'catchUp'>;
   /** Reads the ledger and does what is due. Never rejects. */
   turn(): Promise<void>;
+  /** For each environment, the number of sets in force that were last reported as partial or extra. */
+  incomplete(): readonly (readonly [string, number])[];
   ages(): readonly (readonly [string, number])[];
   close(): Promise<void>;
 }
@@ -124,6 +127,14 @@ export function openGuard(frame: GuardFrame): Guard {
       };
     },
     turn: async () => void (await Promise.all([turn(), watched?.ready])),
+    incomplete: () =>
+      protectedBy(frame.protection()).map((environment) => {
+        const { timeline } = timekeeper.situationOf(environment, frame.protection());
+        const open = [...timeline.reported.values()].filter(
+          ({ set, summary }) => isInForce(timeline, set) && !summary.startsWith('complete'),
+        );
+        return [environment.name, open.length];
+      }),
     ages: () => [
       ...derivation.ages(),
       ...(watched ? [['customresourcedefinitions', watched.ageMs()] as const] : []),

@@ -74,6 +74,7 @@ export function openDeliveries(
       arrived(approvals.sets);
     },
   });
+  gauges.publish('incomplete_sets', () => guard?.incomplete());
   gauges.publish('watch_age_seconds', () => guard?.ages().map(([name, ms]) => [name, ms / 1000]));
 
   async function keepGuard(): Promise<void> {

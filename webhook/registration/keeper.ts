@@ -92,7 +92,7 @@ export function openKeeper(options: KeeperOptions): Keeper {
     sayOfKinds(kindsEvent(configuration));
     const isSame = holds(stored, webhooks);
     repairs = repairs.filter((atMs) => elapsedMs() - atMs < MINUTE_MS);
-    const maySeal = loaded.scope.protection !== undefined && (isSame || repairs.length < MOST_REPAIRS);
+    const maySeal = isSame || repairs.length < MOST_REPAIRS;
     const seal = maySeal ? await options.coverage?.sealFor(stored, !isSame) : undefined;
     const annotations = { claim: JSON.stringify(claim), recordKey: loaded.recordKey, ...(seal && { seal }) };
     options.onCompared(isSame);

@@ -84,7 +84,7 @@ export function openPass(options: PassOptions): () => Promise<Progress> {
       throw error;
     });
     mayCreate &&= stored === undefined;
-    if (options.loaded()?.scope.protection !== undefined) options.coverage?.see(stored);
+    options.coverage?.see(stored);
     const authorities = await certificates.advance(stored, server.useCertificate);
     const loaded = options.loaded();
     if (authorities === undefined) return 'stale';

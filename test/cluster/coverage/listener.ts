@@ -41,13 +41,19 @@ export async function startListener(admin: Access, directory: string): Promise<L
   const port = await freePort();
   await once(server.listen(port, '127.0.0.1'), 'listening');
   await must(admin, 'POST', CONFIGURATIONS, { metadata: { name: NAME } });
-  const probe = () => call(admin, 'POST', '/api/v1/namespaces/default/configmaps?dryRun=All', { metadata: { name: 'probe' } });
+  const probe = () =>
+    call(admin, 'POST', '/api/v1/namespaces/default/configmaps?dryRun=All', { metadata: { name: 'probe' } });
   const aggregated = async ({ path }: { path: string }) => ({ value: await must(admin, 'GET', path) });
   return {
     async use(stated, lists) {
       const path = `/round-${++round}`;
       const project: Project = { environments: [], unmapped: 'warn', policies: [], digest: '', ...stated };
-      const settings = { name: NAME, target: { url: `https://127.0.0.1:${port}${path}` }, exempt: ['countersign'], kinds: [] };
+      const settings = {
+        name: NAME,
+        target: { url: `https://127.0.0.1:${port}${path}` },
+        exempt: ['countersign'],
+        kinds: [],
+      };
       const scope = scopeOf(undefined, project, [{ group: 'shop.example', kind: 'Approved' }]);
       const configuration = configurationOf(settings, scope, await discoverKinds({ ask: aggregated }), lists);
       const webhooks = webhooksOf(configuration, caCert).map((one, index) => ({
@@ -55,7 +61,9 @@ export async function startListener(admin: Access, directory: string): Promise<L
         clientConfig: { ...one.clientConfig, url: `${settings.target.url}/${index}` },
       }));
       await must(admin, 'PATCH', `${CONFIGURATIONS}/${NAME}`, { webhooks });
-      await until('the API server uses the configuration', () => probe().then(() => calledPath.startsWith(`${path}/`)));
+      await until('the API server uses the configuration', () =>
+        probe().then(() => calledPath.startsWith(`${path}/`)),
+      );
     },
     async during(work) {
       seen.clear();

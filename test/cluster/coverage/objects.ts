@@ -19,7 +19,12 @@ export async function installKinds(admin: Access): Promise<void> {
     const subresources = kind === 'Rollout' ? { status: {} } : {};
     await must(admin, 'POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
       metadata: { name: `${plural}.${group}` },
-      spec: { group, scope, names: { kind, plural }, versions: [{ name: 'v1', served: true, storage: true, schema, subresources }] },
+      spec: {
+        group,
+        scope,
+        names: { kind, plural },
+        versions: [{ name: 'v1', served: true, storage: true, schema, subresources }],
+      },
     });
   }
   for (const [group, kind] of KINDS)
@@ -34,10 +39,18 @@ export interface Sample {
   readonly body: { readonly metadata?: object; readonly [member: string]: unknown };
 }
 
-export function sample(apiVersion: string, kind: string, namespace: string | undefined, more: object = {}): Sample {
+export function sample(
+  apiVersion: string,
+  kind: string,
+  namespace: string | undefined,
+  more: object = {},
+): Sample {
   const root = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`;
   const plural = `${kind.toLowerCase()}${kind.endsWith('ss') ? 'es' : 's'}`;
-  return { path: `${root}${namespace ? `/namespaces/${namespace}` : ''}/${plural}`, body: { apiVersion, kind, ...more } };
+  return {
+    path: `${root}${namespace ? `/namespaces/${namespace}` : ''}/${plural}`,
+    body: { apiVersion, kind, ...more },
+  };
 }
 
 export const POD_SPEC = { containers: [{ name: 'web', image: 'registry.example/web' }] };
