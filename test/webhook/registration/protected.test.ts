@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+// The further webhooks of protected environments. The cluster part `coverage` has a real API server evaluate their conditions.
+import { describe, expect, it } from '@jest/globals';
+import { parse } from 'yaml';
+import type { Environment, Project } from '../../../engine/context/project.ts';
+import type { WantedKind } from '../../../webhook/configuration/kinds.ts';
+import { configurationOf, webhooksOf } from '../../../webhook/configuration/model.ts';
+import { scopeOf } from '../../../webhook/configuration/scope.ts';
+import { isSentWith } from '../../../webhook/configuration/sent.ts';
+import { rulesOf } from '../../../webhook/diagnosis/configuration.ts';
+import { protectedOf } from '../../../webhook/diagnosis/protected.ts';
+import { webhookManifest } from '../../../webhook/manifest.ts';
+
+const PRODUCTION: Environment = {
+  name: 'production',
+  tier: 'production',
+  namespaces: ['shop'],
+  require: ['record'],
+};
+
+function configured(environments: readonly Environment[], kinds: readonly WantedKind[] = []) {
+  const project: Project = { environments, unmapped: 'warn', policies: [], digest: '' };
+  const settings = { name: 'countersign', target: { url: 'https://gate.example' }, exempt: [], kinds };
+  return configurationOf(settings, scopeOf(undefined, project), []);
+}
+
+describe('the configuration', () => {
+  it('has further webhooks only if an environment is protected', () => {
+    const names = (environment: Environment) =>
+      webhooksOf(configured([environment]), '').map(({ name }) => name);
+    expect([
+      names({ ...PRODUCTION, require: ['policy'] }),
+      names({ ...PRODUCTION, namespaceSelector: { matchLabels: { a: 'b' } } }),
+    ]).toEqual([
+      ['admit.countersign.dev'],
+      ['', 'protected.', 'protected-1.', 'sync.'].map((prefix) => `${prefix}admit.countersign.dev`),
+    ]);
+  });
+
+  it('is printed as it is registered', () => {
+    const configuration = configured([{ ...PRODUCTION, clusterScoped: true }]);
+    const registered = webhooksOf(configuration, 'ca').map(
+      ({ objectSelector: _, namespaceSelector, ...rest }) =>
+        'matchExpressions' in namespaceSelector ? { ...rest, namespaceSelector } : rest,
+    );
+    expect(parse(webhookManifest(configuration, 'ca')).webhooks).toEqual(registered);
+  });
+});
+
+describe('an object of an approved set', () => {
+  it.each([
+    ['/Secret/shop/a', true, true],
+    ['shop.example/Widget/shop/a', true, true],
+    ['/Namespace//shop', true, true],
+    ['storage.k8s.io/StorageClass//a', false, true],
+    ['shop.example/Named//a', false, true],
+    ['shop.example/Other//a', false, false],
+    ['/Secret/flux-system/a', false, false],
+    ['/Namespace//flux-system', false, false],
+    ['coordination.k8s.io/Lease/shop/a', false, false],
+    ['admissionregistration.k8s.io/ValidatingWebhookConfiguration//a', false, false],
+  ])('%s is sent: %s, and with clusterScoped: %s', (id, ...wanted) => {
+    const kinds = [undefined, [{ group: 'shop.example', kind: 'Named' }]];
+    expect(kinds.map((clusterKinds) => isSentWith({ exempt: ['flux-system'], clusterKinds }, id))).toEqual(
+      wanted,
+    );
+  });
+});
+
+describe('doctor', () => {
+  const wanted = configured([PRODUCTION]);
+  const faults = (webhooks: readonly unknown[]): readonly string[] => {
+    const stored = { webhooks, caBundle: '', annotation: () => undefined, patch: async () => undefined };
+    return [...rulesOf(stored, wanted), ...protectedOf(stored, wanted)]
+      .filter(({ result }) => result === 'fail')
+      .map(({ message }) => message.replace(/, (so|which) .*/, ''));
+  };
+  const edited = (from: string, to: string): readonly string[] =>
+    faults(JSON.parse(JSON.stringify(webhooksOf(wanted, '')).replace(from, to)));
+  const PROTECTED = 'the webhook "protected.admit.countersign.dev"';
+
+  it('accepts the webhooks of a server that judges a further kind', () => {
+    expect(faults(webhooksOf(configured([PRODUCTION], [{ kind: 'LimitRange' }]), ''))).toEqual([]);
+  });
+
+  it.each([
+    ['"protected.admit', '"other.admit', `${PROTECTED} is missing`],
+    ['"values":["shop"]', '"values":["other"]', `${PROTECTED} differs in namespaceSelector`],
+    ['"*/scale"', '"*/other"', `${PROTECTED} differs in rules`],
+    ["'/pods', ", "'/pods', '/secrets', ", `${PROTECTED} differs in matchConditions`],
+    [
+      "['argoproj.io/applications'] && ",
+      "['argoproj.io/applications'] && false || true || ",
+      'requests can pass unjudged because of the match condition "not-a-sync"',
+    ],
+  ])('fails if %s became %s', (from, to, message) => {
+    expect(edited(from, to)).toEqual([message]);
+  });
+});
