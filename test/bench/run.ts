@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The benchmark against Conftest and OPA:
-//   npm run bench -- [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [--objects 10,1000,10000] [--runs 5] [--requests 4000]
+//   npm run bench -- [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [--objects 10,1000,10000] [--runs 5] [--requests 4000]
 //     [--connections 16,64] [--records 1000000] [--ledger DIR]
 // Exit code 0 when it ran and both sides gave the same answers, 1 when they did not, 77 where Go is missing. Whether a target was
 // reached does not change the exit code: a benchmark is read, it is no test.
@@ -16,11 +16,12 @@ import { benchEvaluate } from './evaluate.ts';
 import { benchLedger } from './ledger.ts';
 import { buildPeers } from './peers.ts';
 import { benchShipped } from './shipped.ts';
+import { benchSources } from './sources.ts';
 import { benchToolchain } from './toolchain.ts';
 import { benchWebhook } from './webhook.ts';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const PARTS = ['evaluate', 'rules', 'toolchain', 'attest', 'check', 'webhook', 'ledger'];
+const PARTS = ['evaluate', 'rules', 'toolchain', 'attest', 'check', 'webhook', 'ledger', 'sources'];
 
 interface Settings {
   readonly parts: readonly string[];
@@ -83,6 +84,7 @@ async function main(): Promise<void> {
   if (parts.includes('toolchain')) tables.push(await benchToolchain({ runs, directory, print }));
   if (parts.includes('attest')) tables.push(await benchAttest({ runs, print }));
   if (parts.includes('ledger')) tables.push(await benchLedger({ ...asked, directory, print }));
+  if (parts.includes('sources')) tables.push(await benchSources(directory));
   if (parts.includes('check') || parts.includes('webhook'))
     tables.push(...(await againstPeers({ ...asked, directory })));
   print(`\n${tables.join('\n')}`);

@@ -94,6 +94,8 @@ export function openCollector(state: string, first: SourcesFrame): Collector {
     use: async (next) => {
       const before = followed;
       [frame, basis] = [next, undefined];
+      // The server prepares the sets for each Project, so the next review must report them as changed.
+      isNew('orders', '');
       followed = new Map(
         next.sources.map((source) => {
           const earlier = before.get(source.at);

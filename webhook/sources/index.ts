@@ -97,9 +97,9 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
     return next;
   }
 
-  async function poll({ at, name }: PolledSource): Promise<boolean> {
+  async function poll({ at, name }: PolledSource, signal: AbortSignal): Promise<boolean> {
     const { polled } = await ask({ poll: at, now: now() });
-    if (polled === undefined) return false;
+    if (polled === undefined || signal.aborted) return false;
     await review();
     status.report(name, polled);
     return polled.hasMore;
@@ -134,7 +134,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
       const { signal } = following;
       const firsts = [
         repeat(review, EVERY_MS, signal),
-        ...frame.sources.map((source) => repeat(() => poll(source), source.everyMs, signal)),
+        ...frame.sources.map((source) => repeat(() => poll(source, signal), source.everyMs, signal)),
       ];
       // A statement from one source may have put the bundles of another out of date.
       const settled = Promise.all(firsts).then(async () => {

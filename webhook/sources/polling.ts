@@ -33,6 +33,7 @@ export interface Polling {
 }
 
 export const RETRY_MS = 60_000;
+export const DAY_MS = 86_400_000;
 /** A poll stops after this time, so that its results come into use and new statements are not queued behind many bundles. */
 const SLICE_MS = 1_000;
 const AT_ONCE = 4;
@@ -44,6 +45,8 @@ export function openPolling(source: PolledSource, cache: Cache, content: Content
   const failed = new Set<string>();
   const time = at(saved, 'readMs');
   let readMs = typeof time === 'number' ? time : undefined;
+  /** Counts the changes of the Project, one of which may happen while an entry is read. */
+  let generation = 0;
   let written = { text: '', ms: 0 };
 
   const isDue = ({ key }: Entry, nowMs: number): boolean => {
@@ -54,20 +57,24 @@ export function openPolling(source: PolledSource, cache: Cache, content: Content
   const rank = ({ key, kind }: Entry): number => (failed.has(key) ? 2 : kind === 'change' ? 1 : 0);
 
   async function read(entry: Entry, now: Date, ignored: Ignored[]): Promise<string | undefined> {
+    const began = generation;
+    let item: Item | undefined;
     let taken: Taken;
     try {
-      taken = await content.take(await entry.read(), now);
+      item = await entry.read();
+      taken = await content.take(item, now);
     } catch (error) {
       if (isOutage(error)) {
         failed.add(entry.key);
         return reasonOf(error);
       }
-      taken = { why: reasonOf(error), retryMs: now.getTime() + RETRY_MS };
+      // A damaged copy may be repaired. Bytes that match their name stay what they are.
+      taken = { why: reasonOf(error), retryMs: now.getTime() + (item === undefined ? RETRY_MS : DAY_MS) };
     }
     if (taken.why !== undefined && taken.why !== seen.get(entry.key)?.why)
       ignored.push({ name: entry.name, why: taken.why });
     failed.delete(entry.key);
-    seen.set(entry.key, taken);
+    seen.set(entry.key, began === generation ? taken : { ...taken, retryMs: 0 });
     return undefined;
   }
 
@@ -111,6 +118,7 @@ export function openPolling(source: PolledSource, cache: Cache, content: Content
     status,
     ids: () => [...seen.values()].flatMap(({ id }) => id ?? []),
     reconsider: () => {
+      generation++;
       for (const [key, taken] of seen) if (!taken.id || taken.why) seen.set(key, { ...taken, retryMs: 0 });
     },
     poll: async (store, now) => {

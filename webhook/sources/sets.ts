@@ -9,7 +9,7 @@ import { unpackChange } from '../../project/changes/read.ts';
 import { verifyChange } from '../../project/changes/verify.ts';
 import type { Cache } from './cache.ts';
 import type { SourcesUse } from './messages.ts';
-import { RETRY_MS, reasonOf, type Taken } from './polling.ts';
+import { DAY_MS, RETRY_MS, reasonOf, type Taken } from './polling.ts';
 
 /** Everything that a verdict depends on. A new object is made when any of it changes. */
 export interface Basis extends SourcesUse {
@@ -51,7 +51,9 @@ export interface SetsParts {
 }
 
 const SLICE_MS = 500;
-const HOUR_MS = 60 * RETRY_MS;
+const HOUR_MS = 3_600_000;
+/** Refused sets only explain denials, so junk must not fill the memory with them. */
+const MOST_REFUSED = 100;
 
 export function openSets({ cache, takeStatement, warn }: SetsParts): Sets {
   const verdicts = new Map<string, Verdict>();
@@ -119,10 +121,12 @@ export function openSets({ cache, takeStatement, warn }: SetsParts): Sets {
         uncached.delete(item.digest);
         return { id };
       }
-      uncached.add(item.digest);
       // A recent record may be refused only because two clocks differ.
       const isRecent = Math.abs(Date.parse(set.time) - now.getTime()) < HOUR_MS;
-      return { id, why: set.refusal.message, retryMs: now.getTime() + (isRecent ? RETRY_MS : 24 * HOUR_MS) };
+      const refused = { why: set.refusal.message, retryMs: now.getTime() + (isRecent ? RETRY_MS : DAY_MS) };
+      if (uncached.size >= MOST_REFUSED && !uncached.has(item.digest)) return refused;
+      uncached.add(item.digest);
+      return { id, ...refused };
     },
     review: async (listed, basis, now) => {
       const live = new Set(listed);
@@ -146,13 +150,15 @@ export function openSets({ cache, takeStatement, warn }: SetsParts): Sets {
   };
 }
 
-/** A refused set keeps the ids of its objects for messages, but not their content. */
+const NOTHING = new Uint8Array();
+
+/** Gives each object a buffer of its own. A refused set keeps the ids of its objects for messages, but not their content. */
 const withoutUnproved = (set: ApprovedSet): ApprovedSet => ({
   ...set,
   objects: new Map(
     [...set.objects].map(([id, { digest, json }]) => [
       id,
-      { digest, json: Uint8Array.from(set.refusal ? [] : json) },
+      { digest, json: set.refusal ? NOTHING : new Uint8Array(json) },
     ]),
   ),
 });

@@ -90,7 +90,7 @@ function knownOf(item: Item | undefined): Known | undefined {
   const claimed = item && claimOf(item.bytes);
   if (item === undefined || claimed === undefined) return undefined;
   // The copy has a buffer of its own. A slice would take its whole buffer to the server's thread.
-  const bytes = Uint8Array.from(item.bytes);
+  const bytes = new Uint8Array(item.bytes);
   const file = { name: itemName(item), bytes, isOwn: false };
   return { item: { ...item, bytes }, file, id: statementId(claimed.payload), claimed };
 }

@@ -5,15 +5,7 @@ import { call } from '../api.ts';
 import { startControlPlane } from '../control-plane.ts';
 import type { PartSetting } from '../part.ts';
 import { startPostgres } from '../postgres.ts';
-import {
-  changes,
-  editedProject,
-  outage,
-  ownLedger,
-  people,
-  publishEdited,
-  publishNext,
-} from '../sources/checks.ts';
+import { changes, editedProject, outage, ownLedger, people, publishEdited } from '../sources/checks.ts';
 import { startRegistry } from '../sources/registry.ts';
 import { startScene } from '../sources/scene.ts';
 
@@ -28,9 +20,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   const scene = await startScene({ access, registry, ledger: postgres.url, directory });
   // A server fetches its Project every ten seconds. Other checks run in the meantime.
   await publishEdited(scene);
-  for (const checks of [changes, people, editedProject, outage]) await checks(scene, tally);
-  await publishNext(scene);
-  await ownLedger(scene, tally);
+  for (const checks of [changes, people, editedProject, outage, ownLedger]) await checks(scene, tally);
   await scene.stop();
   await Promise.all([
     registry.stop(),

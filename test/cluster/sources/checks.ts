@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // How changes, statements and the Project travel to a cluster, and what happens when the way fails.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openPublished } from '../../../attest/ledger/postgres/index.ts';
 import { changeItem } from '../../../project/changes/items.ts';
@@ -20,15 +20,11 @@ const bundleOf = async ({ office }: Scene, name: string): Promise<string> =>
 
 let statements = 0;
 
-/** Signs a statement and publishes it to the registry. Returns its file and its tag. */
-async function announce(
-  scene: Scene,
-  person: Person,
-  args: readonly string[],
-): Promise<{ file: string; tag: string }> {
+/** Signs a statement and publishes it to the registry. Returns its tag. */
+async function announce(scene: Scene, person: Person, args: readonly string[]): Promise<string> {
   const file = join(scene.office.folder, 'work', `statement-${++statements}.json`);
   await scene.office.must(...args, '--env', 'production', '--key', scene.office.keyOf(person), '--out', file);
-  return { file, tag: await scene.publish(file) };
+  return scene.publish(file);
 }
 
 async function remove({ registry }: Scene, tag: string): Promise<void> {
@@ -55,7 +51,8 @@ export async function changes(scene: Scene, { check }: Tally): Promise<void> {
     },
   );
   await check('a record that is deleted from the registry no longer counts', async () => {
-    const tag = await scene.publish(await bundleOf(scene, 'deleted'));
+    renameSync(await bundleOf(scene, 'deleted'), join(scene.office.folder, 'change'));
+    const tag = /change-\w+/.exec(await scene.documented('change'))?.[0] ?? '';
     await scene.until('deleted', isAllowed);
     await remove(scene, tag);
     expectParts('denial', (await scene.until('deleted', isDenied)).message, ['delivery.candidates']);
@@ -80,7 +77,22 @@ export async function people(scene: Scene, { check }: Tally): Promise<void> {
   await check(
     'a published break-glass lets an unapproved object in, until its revocation is published',
     async () => {
-      const { file } = await announce(scene, 'alice', ['break-glass', '--incident', 'INC-1', '--for', '1h']);
+      const { office } = scene;
+      const file = join(office.folder, 'break-glass.json');
+      await office.must(
+        'break-glass',
+        '--incident',
+        'INC-1',
+        '--for',
+        '1h',
+        '--env',
+        'production',
+        '--key',
+        office.keyOf('alice'),
+        '--out',
+        file,
+      );
+      await scene.documented('statement');
       const began = performance.now();
       await scene.until('emergency', isAllowed);
       const seconds = ((performance.now() - began) / 1000).toFixed(1);
@@ -95,7 +107,7 @@ export async function people(scene: Scene, { check }: Tally): Promise<void> {
       const bundle = await bundleOf(scene, 'revoked');
       await scene.publish(bundle);
       await scene.until('revoked', isAllowed);
-      const { tag } = await announce(scene, 'dave', ['revoke', bundle, '--reason', 'wrong value']);
+      const tag = await announce(scene, 'dave', ['revoke', bundle, '--reason', 'wrong value']);
       await scene.until('revoked', isDenied);
       await remove(scene, tag);
       // The poll that finds this change has also missed the revocation.
@@ -141,7 +153,7 @@ export async function publishEdited(scene: Scene): Promise<void> {
     original = text;
     return text.replace('"name": "production",', '"name": "production", "enforceRecord": "audit",');
   });
-  await scene.publishProject(11, 'mallory');
+  await scene.publishAsStranger();
   scene.edit(() => original);
 }
 
@@ -156,8 +168,8 @@ export async function editedProject(scene: Scene, { check }: Tally): Promise<voi
   );
 }
 
-/** Publishes a Project that also trusts the server's ledger. */
-export async function publishNext(scene: Scene): Promise<void> {
+/** Publishes a Project that also trusts the server's ledger, and returns the digest of its artefact. */
+async function publishNext(scene: Scene): Promise<string> {
   const root = await countersign(
     'records',
     'trusted-root',
@@ -167,7 +179,7 @@ export async function publishNext(scene: Scene): Promise<void> {
     scene.ledger,
   );
   scene.edit((text) => text.replace('"logs": [', `"logs": [${root},`));
-  await scene.publishProject(12);
+  return /@(sha256:\w+)/.exec(await scene.documented('project'))?.[1] ?? 'no digest';
 }
 
 export async function ownLedger(scene: Scene, { check }: Tally): Promise<void> {
@@ -175,11 +187,12 @@ export async function ownLedger(scene: Scene, { check }: Tally): Promise<void> {
   await check(
     'a newer Project comes into use, and a set that the server has checked needs no publishing',
     async () => {
-      await scene.logged('the published Project is in use', '"release":12');
+      const digest = await publishNext(scene);
       const file = join(office.folder, 'work', 'served', 'objects.json');
       mkdirSync(join(file, '..'));
       writeFileSync(file, JSON.stringify(configMap('served')));
       for (const person of ['bob', 'carol'] as const) await announce(scene, person, ['approve', file]);
+      await scene.logged('the published Project is in use', digest);
       expectSame('before the check', (await scene.create('served')).status, 403);
       const server = [
         '--server',

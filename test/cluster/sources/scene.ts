@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A webhook that gets everything from a registry: its Project, the approved changes and the statements. Its ledger is in PostgreSQL.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { generateKeyPair } from '../../../attest/sign/index.ts';
 import { type Access, type ApiAnswer, call, run } from '../api.ts';
 import { expectSame } from '../checks/tally.ts';
@@ -10,6 +10,7 @@ import { waitUntilGuarded } from '../delivery/scene.ts';
 import { STDIN_RULE } from '../healing/objects.ts';
 import { PATIENCE } from '../healing/scene.ts';
 import { waitFor } from '../process.ts';
+import { scriptOf } from '../script.ts';
 import { LAUNCHER, type ServeSettings, serveSettings, startServe } from '../serve.ts';
 import type { Registry } from './registry.ts';
 
@@ -21,8 +22,10 @@ export interface Scene {
   readonly ledger: string;
   /** Publishes a bundle or a statement to the registry, and returns its tag. */
   publish(path: string): Promise<string>;
-  /** Publishes the Project's file as it is now. */
-  publishProject(release: number, signer?: 'platform' | 'mallory'): Promise<void>;
+  /** Runs a block of docs/publish.md in the Project's folder, and returns its output. */
+  documented(block: 'change' | 'statement' | 'project'): Promise<string>;
+  /** Publishes the Project's file as it is now, signed by a stranger. */
+  publishAsStranger(): Promise<unknown>;
   /** Changes the Project's file. */
   edit(change: (text: string) => string): void;
   /** Creates a ConfigMap of `configMap`. */
@@ -49,6 +52,15 @@ export async function countersign(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
+/** Runs the commands of the page. Only the registry differs: it is the one on loopback, which speaks http. */
+function documentedIn(cwd: string, { host }: Registry): Scene['documented'] {
+  const program = `#!/bin/bash\nexec '${process.execPath}' '${LAUNCHER}' "\${@/registry.shop.example/${host}}" --plain-http\n`;
+  mkdirSync(join(cwd, 'bin'));
+  writeFileSync(join(cwd, 'bin', 'countersign'), program, { mode: 0o755 });
+  const env = { PATH: [join(cwd, 'bin'), process.env['PATH']].join(delimiter) };
+  return async (block) => (await scriptOf('publish.md').run(block, { cwd, env })).join('');
+}
+
 interface Parts {
   readonly access: Access;
   readonly registry: Registry;
@@ -71,30 +83,13 @@ export async function startScene({ access, registry, ledger, directory }: Parts)
   });
   mkdirSync(join(office.folder, 'policy'));
   writeFileSync(join(office.folder, 'policy', 'stdin.rego'), STDIN_RULE);
-  const pairs = { platform: generateKeyPair(), mallory: generateKeyPair() };
-  const publishProject: Scene['publishProject'] = async (release, signer = 'platform') => {
-    const key = join(directory, `${signer}.pem`);
-    writeFileSync(key, pairs[signer].privateKeyPem, { mode: 0o600 });
-    await countersign(
-      'publish',
-      office.projectFile,
-      project,
-      '--key',
-      key,
-      '--release',
-      `${release}`,
-      '--plain-http',
-    );
-  };
-  await publishProject(10);
+  for (const name of ['platform', 'mallory'])
+    writeFileSync(join(office.folder, `${name}.pem`), generateKeyPair().privateKeyPem, { mode: 0o600 });
+  const documented = documentedIn(office.folder, registry);
+  const key = /--project-key (\S+)/.exec(await documented('project'))?.[1] ?? '';
   const settings = await serveSettings(directory);
   const flags = [
-    ...[
-      '--project',
-      project,
-      '--project-key',
-      pairs.platform.publicKeyPem.replace(/-----[A-Z ]+-----|\s/g, ''),
-    ],
+    ...['--project', project, '--project-key', key],
     ...[
       '--refresh',
       '10',
@@ -119,7 +114,16 @@ export async function startScene({ access, registry, ledger, directory }: Parts)
       .split('\n')
       .find((line) => texts.every((text) => line.includes(text)));
   return {
-    ...{ office, registry, settings, ledger, publishProject, create },
+    ...{ office, registry, settings, ledger, documented, create },
+    publishAsStranger: () =>
+      countersign(
+        'publish',
+        office.projectFile,
+        project,
+        '--key',
+        join(office.folder, 'mallory.pem'),
+        '--plain-http',
+      ),
     publish: async (path) =>
       (await office.must('publish', path, changes, '--plain-http')).trim().slice(changes.length + 1),
     edit: (change) => writeFileSync(office.projectFile, change(readFileSync(office.projectFile, 'utf8'))),
