@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Writes the change bundle of a check. This file is loaded only with `--bundle`.
+// Writes the change bundle of a check. This file is loaded only if a bundle is made.
 import type { SigstoreBundle } from '../../attest/index.ts';
 import { type ChangeFiles, restsOnDecision } from '../../engine/approved/index.ts';
 import { changeOf, readBehind } from '../../project/changes/make.ts';

@@ -2,6 +2,7 @@
 import type { Environment } from '../../engine/context/project.ts';
 import { type StatedChange, withStated } from '../../engine/review/stated.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { keepChange, keepsChanges } from '../../project/changes/keep.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import { type Args, about, excluding, type Verb } from '../args.ts';
@@ -180,7 +181,8 @@ async function checkFor(
   const accepted = withAcceptedFindings(judged, environment, settings, io);
   const { prepared, skipped, origin, sources, documents } = accepted;
   const judgement = withStated(accepted.judgement, stated);
-  const bundling = bundle && (await import('./bundle.ts'));
+  const isKept = place !== undefined && keepsChanges(found?.project, environment);
+  const bundling = bundle !== undefined || isKept ? await import('./bundle.ts') : undefined;
   bundling?.refuseUnbundled(documents);
   const { decision } = judgement;
   const layout = layoutOf(args, nextSteps(args, environment), reportsIn(args, found?.project));
@@ -203,9 +205,11 @@ async function checkFor(
         })
       : undefined;
     try {
-      if (written !== undefined)
-        bundle?.put(bundling?.bundleOf({ judgement, documents }, written.record, settings));
+      const files = written && bundling?.bundleOf({ judgement, documents }, written.record, settings);
+      if (written !== undefined) bundle?.put(files);
       reports.place();
+      // This step comes last, because a cluster may use the kept bundle at once.
+      if (isKept && files !== undefined) await keepChange(files, place);
     } catch (error) {
       await written?.takeBack();
       bundle?.clear();

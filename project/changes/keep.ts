@@ -1,25 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the bundle of an allowed check beside its ledger. A webhook that has this ledger as a record source then needs no `publish`.
 import type { ChangeFiles } from '../../engine/approved/index.ts';
-import type { ProjectDelivery } from '../../engine/context/delivery.ts';
+import {
+  type EnvironmentDelivery,
+  isProtected,
+  type ProjectDelivery,
+} from '../../engine/context/delivery.ts';
 import type { LedgerPlace } from '../ledger/place.ts';
 
-/** Whether a ledger is among the record sources of a Project. */
-export const keepsChanges = ({ recordSources = [] }: ProjectDelivery): boolean =>
-  recordSources.some((source) => 'ledger' in source);
+/** Whether the checks of an environment keep their bundles: it is protected, and a ledger is among the record sources. */
+export const keepsChanges = (
+  project: ProjectDelivery | undefined,
+  environment: EnvironmentDelivery | undefined,
+): boolean =>
+  environment !== undefined &&
+  isProtected(environment) &&
+  (project?.recordSources ?? []).some((source) => 'ledger' in source);
 
-/**
- * Stores a change bundle beside a ledger, if the Project has a ledger among its record sources.
- * Rejects with {EngineError} INPUT_UNREADABLE | BUNDLE_TOO_LARGE; {AttestError} LEDGER_…
- */
+/** Stores a change bundle beside a ledger. Rejects with {EngineError} INPUT_UNREADABLE | BUNDLE_TOO_LARGE; {AttestError} LEDGER_… */
 export async function keepChange(
   files: ChangeFiles,
-  {
-    project,
-    place,
-  }: { readonly project: ProjectDelivery; readonly place: Pick<LedgerPlace, 'state' | 'url'> },
+  place: Pick<LedgerPlace, 'state' | 'url'>,
 ): Promise<void> {
-  if (!keepsChanges(project)) return;
   const [{ changeItem }, { besideLedger, openLedgerStore }] = await Promise.all([
     import('./items.ts'),
     import('./stores/index.ts'),

@@ -18,6 +18,7 @@ import { codesOf } from '../../engine/review/rules.ts';
 import { withStated } from '../../engine/review/stated.ts';
 import { isDefinition, KUBERNETES_MINOR, openSchema, readCustomKinds } from '../../engine/schema/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { type UnsignedChange, unsignedChange } from '../../project/changes/unsigned.ts';
 import { WebhookError } from '../error.ts';
 import { type CheckRequest, readRequest } from './request.ts';
 
@@ -33,6 +34,8 @@ export interface CheckedEnvironment {
   readonly attestations?: { readonly parts: ProverParts; readonly registries: readonly string[] };
   /** Whether people must approve a change. The requester then matters. */
   readonly asksPeople: boolean;
+  /** Set if the bundle of each allow is kept beside the ledger. */
+  readonly keepsChanges?: true;
   /** Digest of the trust settings that tokens and attestations are verified against. */
   readonly trustDigest: string;
 }
@@ -64,6 +67,8 @@ export interface CheckJudged {
   readonly titles: readonly { readonly code: string; readonly title: string; readonly remedy?: string }[];
   /** For a change bundle: the ids of the signed statements that the allow rests on. */
   readonly restsOn?: readonly string[];
+  /** The parts of a change bundle to keep beside the ledger, which need the record. */
+  readonly change?: UnsignedChange;
   /** The statement to sign and record before the answer is sent. */
   readonly statement: string;
   /** The lists of a large record, to store before it. */
@@ -121,6 +126,8 @@ export async function checkSet(body: Uint8Array, frame: CheckFrame, facts: Check
     decision,
     titles: titlesOf(rules),
     ...(isBundled && { restsOn: [...restsOnDecision(judgement)] }),
+    ...(environment.keepsChanges &&
+      decision.verdict === 'allow' && { change: unsignedChange(judgement, documents) }),
     ...concluded(judgement, engine, facts),
   };
 }

@@ -25,7 +25,7 @@ export interface CheckService extends Pick<Checking, 'check'> {
   /** The tokens that were already used. */
   readonly uses: TokenUses;
   /** Signs a statement, appends it and stores its lists and its input. Resolves with the record, a Sigstore bundle, when all of it is durable. */
-  readonly record: (judged: Pick<CheckJudged, 'statement' | 'lists' | 'kept'>) => Promise<object>;
+  readonly record: (judged: Pick<CheckJudged, 'statement' | 'lists' | 'kept' | 'change'>) => Promise<object>;
 }
 
 /** The parts of the server that the endpoint uses. */

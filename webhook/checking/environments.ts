@@ -7,6 +7,7 @@ import { trustDigest } from '../../engine/context/trust.ts';
 import type { JsonObject } from '../../engine/manifest/index.ts';
 import type { ChangeOrigin } from '../../engine/people/index.ts';
 import type { PackedRules } from '../../engine/review/packed.ts';
+import { keepsChanges } from '../../project/changes/keep.ts';
 import { readBehind } from '../../project/changes/make.ts';
 import { issuerOf } from '../../project/people/issuers.ts';
 import { askedBy } from '../../project/people/standing.ts';
@@ -18,6 +19,7 @@ interface Checked {
   readonly minor?: number;
   readonly attestations?: AskedClaims;
   readonly asksPeople: boolean;
+  readonly keepsChanges?: true;
   /** Digest of the trust settings that tokens and attestations are verified against. */
   readonly trustDigest: string;
 }
@@ -72,15 +74,17 @@ export function checksOf(
 }
 
 function checkedOf(
-  { kubernetes, approvals }: Environment,
+  environment: Environment,
   rules: PackedRules,
   { project, asked }: { readonly project: Project; readonly asked: AskedClaims | undefined },
 ): Checked {
+  const { kubernetes, approvals } = environment;
   return {
     rules,
     ...(kubernetes === undefined ? {} : { minor: Number(kubernetes.split('.')[1]) }),
     ...(asked === undefined ? {} : { attestations: asked }),
     trustDigest: asked?.trustDigest ?? trustDigest(project),
     asksPeople: approvals !== undefined,
+    ...(keepsChanges(project, environment) && { keepsChanges: true }),
   };
 }

@@ -4,6 +4,9 @@ import { AttestError, type Keeper, keepLists, openReader, type SigstoreBundle } 
 import { sharedUses } from '../../attest/ledger/postgres/index.ts';
 import type { TokenUses } from '../../attest/tokens/index.ts';
 import { openUses } from '../../attest/tokens/uses.ts';
+import { statementsBehind } from '../../engine/approved/index.ts';
+import { keepChange } from '../../project/changes/keep.ts';
+import { signedChange } from '../../project/changes/unsigned.ts';
 import { type LedgerPlace, openStoredRows } from '../../project/ledger/place.ts';
 import { recordKept } from '../recording/kept.ts';
 import type { Recording } from '../recording/recording.ts';
@@ -15,6 +18,8 @@ interface Records {
   readonly place: LedgerPlace;
   readonly recording: Pick<Recording, 'record' | 'settle'>;
   readonly keeper: Pick<Keeper, 'keep'>;
+  /** Gives the signed statements of the record sources. */
+  readonly published?: () => readonly { readonly bytes: Uint8Array }[];
 }
 
 /** The thread that checks sets, see thread.ts. */
@@ -41,7 +46,7 @@ interface Service<Check> {
   readonly record: (judged: Recordable) => Promise<SigstoreBundle>;
 }
 
-type Recordable = Pick<CheckJudged, 'statement' | 'lists' | 'kept'>;
+type Recordable = Pick<CheckJudged, 'statement' | 'lists' | 'kept' | 'change'>;
 
 /** @param place stores the used tokens: in the database if servers share a ledger, otherwise in the state folder */
 export function openChecks<Check>(
@@ -50,6 +55,16 @@ export function openChecks<Check>(
 ): ServingChecks<Check> {
   const uses = url === undefined ? openUses(state) : sharedUses(url);
   let current: Checks | undefined;
+  const behind = (ids: readonly string[], { published }: Records): readonly Uint8Array[] => [
+    ...(current?.statementsBehind(ids) ?? []),
+    ...statementsBehind(new Set(ids), published?.() ?? []).map(({ bytes }) => bytes),
+  ];
+  const record = async ({ change, ...judged }: Recordable, records: Records): Promise<SigstoreBundle> => {
+    const statements = change === undefined ? [] : behind(change.restsOn, records);
+    const signed = await recordAndRead(judged, records);
+    if (change !== undefined) await keepChange(signedChange(change, signed, statements), records.place);
+    return signed;
+  };
   return {
     use: (checks) => {
       if (checks !== undefined) thread.use(checks.parts);
@@ -59,9 +74,9 @@ export function openChecks<Check>(
       check: thread.check,
       rules: () => current?.rules,
       whoAsks: (oidc) => current?.whoAsks(oidc),
-      statementsBehind: (ids) => current?.statementsBehind(ids) ?? [],
+      statementsBehind: (ids) => behind(ids, records),
       uses,
-      record: (judged) => recordAndRead(judged, records),
+      record: (judged) => record(judged, records),
     }),
     close: async () => {
       await thread.close();

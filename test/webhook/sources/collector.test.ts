@@ -104,9 +104,8 @@ describe('the bundles of a source', () => {
     mkdirSync(at('state'));
     const stated = { ...project, recordSources: [{ ledger }] };
     const server = await start(stated);
-    await keepChange(second.files, { project, place: { state: at('state') } });
     expect(await server.round()).toMatchObject({ sets: [], polled: [{ failure: undefined }] });
-    await keepChange(first.files, { project: stated, place: { state: at('state') } });
+    await keepChange(first.files, { state: at('state') });
     expect(verdicts(await server.round())).toEqual([first.recordDigest]);
   });
 });

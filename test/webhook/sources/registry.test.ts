@@ -13,7 +13,7 @@ afterEach(() => {
   registry.override = undefined;
 });
 
-const credentials = () => ({ username: 'ci', password: 'test' });
+const credentials = () => ({ user: 'ci', password: 'test' });
 const storeAt = (path: string) =>
   registryStore(parseOciReference(`oci://${registry.host}/${path}`), () => ({
     plainHttp: true,

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes a change bundle in two steps, for a server: one thread judges the objects, and another signs the record.
+import type { SigstoreBundle } from '../../attest/index.ts';
+import {
+  type ChangeFiles,
+  changeFilesOf,
+  OBJECTS_FILE,
+  restsOnDecision,
+} from '../../engine/approved/index.ts';
+import type { Judgement } from '../../engine/index.ts';
+import type { Document } from '../../engine/manifest/index.ts';
+
+/** A change bundle without its record and its statements, as plain values. */
+export interface UnsignedChange {
+  readonly listing: string;
+  readonly objects: Uint8Array;
+  /** The ids of the signed statements that the allow rests on. */
+  readonly restsOn: readonly string[];
+}
+
+/** @throws {EngineError} INPUT_SHAPE if a document must not be published */
+export function unsignedChange(judgement: Judgement, documents: readonly Document[]): UnsignedChange {
+  const { listing } = judgement.set;
+  const files = changeFilesOf({ listing, documents, record: new Uint8Array(), statements: [] });
+  return {
+    listing,
+    objects: new Uint8Array(files.get(OBJECTS_FILE) ?? []),
+    restsOn: [...restsOnDecision(judgement)],
+  };
+}
+
+export const signedChange = (
+  { listing, objects }: UnsignedChange,
+  record: SigstoreBundle,
+  statements: readonly Uint8Array[],
+): ChangeFiles =>
+  new Map([
+    ...changeFilesOf({
+      listing,
+      documents: [],
+      record: Buffer.from(`${JSON.stringify(record)}\n`),
+      statements,
+    }),
+    [OBJECTS_FILE, objects],
+  ]);
