@@ -47,8 +47,12 @@ export function operatorOutcome(
   frame: DerivationFrame,
 ): Promise<Outcome | undefined> {
   const kind = kindName(request.group, request.kind);
+  const ofKind = entries.filter(({ kinds }) => kinds.includes(kind));
+  // The first failure is reported, and an entry for another owner explains the least.
+  const types = ownersOf((request.old ?? request.object)?.value).map(({ type }) => type);
+  const rankOf = ({ owner }: Derived): number => (owner === undefined || types.includes(owner) ? 0 : 1);
   return firstPassed(
-    entries.filter(({ kinds }) => kinds.includes(kind)),
+    ofKind.sort((a, b) => rankOf(a) - rankOf(b)),
     ({ paths, owner }) => {
       const refusal = paths === undefined ? undefined : outsideOf(paths, request, frame);
       if (refusal !== undefined) return refusal;

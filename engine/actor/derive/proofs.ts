@@ -51,7 +51,7 @@ const differing = (place: Place, changes: readonly ChangedPath[]): Outcome =>
     ({ path, approved = 'nothing', given = 'nothing' }) =>
       path === ''
         ? `${named(place)} has no template for this object`
-        : `${path} differs from the template of ${named(place)}: the template has ${approved}, the request has ${given}`,
+        : `the template of ${named(place)} has ${approved}, given ${given}`,
     'if a mutating webhook makes this change, allow it under mutations of the environment',
   );
 

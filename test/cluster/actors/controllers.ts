@@ -123,7 +123,8 @@ export async function forgedWrites({ cluster, tally }: Stage): Promise<void> {
       };
       const parts = [
         'delivery.derived',
-        '/spec/template/spec/containers/0/image differs from the template of Deployment "api"',
+        'the template of Deployment "api" has',
+        '/spec/template/spec/containers/0/image',
       ];
       return denied(person(PLAYED.deploymentController), CREATE, parts, forged);
     },
@@ -132,7 +133,7 @@ export async function forgedWrites({ cluster, tally }: Stage): Promise<void> {
     denied(
       person(PLAYED.replicaSetController),
       CREATE,
-      ['delivery.derived', '/spec/containers/0/image differs'],
+      ['delivery.derived', 'the template of ReplicaSet', '/spec/containers/0/image'],
       podOf(JSON.parse(JSON.stringify(exact).replace(IMAGE, NEXT_IMAGE))),
     ),
   );

@@ -108,7 +108,11 @@ export async function flagger({ cluster, tally }: Stage): Promise<void> {
     },
   );
   await tally.check('Flagger cannot change the image of an approved Deployment', () =>
-    denied(access, ['set', 'image', 'deployment/canary', `web=${NEXT_IMAGE}`], ['delivery.derived']),
+    denied(
+      access,
+      ['set', 'image', 'deployment/canary', `web=${NEXT_IMAGE}`],
+      ['this operator may only change /spec/replicas'],
+    ),
   );
 }
 

@@ -24,10 +24,10 @@ export async function personWithKubectl({ cluster, tally }: Stage): Promise<void
     return undefined;
   });
   await tally.check('kubectl rollout undo is denied without a declared rollback', () =>
-    denied(alice, ['rollout', 'undo', 'deployment/web'], ['delivery.']),
+    denied(alice, ['rollout', 'undo', 'deployment/web'], ['delivery.record', 'countersign rollback']),
   );
   await tally.check('kubectl scale is denied, except to the approved number', async () => {
-    await denied(alice, ['scale', 'deployment/web', '--replicas=5'], ['delivery.', '/spec/replicas']);
+    await denied(alice, ['scale', 'deployment/web', '--replicas=5'], ['delivery.content', '/spec/replicas']);
     await allowed(alice, 'shop', ['scale', 'deployment/api', '--replicas=1']);
     return undefined;
   });

@@ -69,6 +69,7 @@ const PROJECT: ProjectDelivery = {
   deliverers: [{ name: 'both', users: ['both'] }],
   derived: [
     { user: 'certs', kinds: ['Secret', 'apps/Deployment'], owner: 'cert-manager.io/Certificate' },
+    { user: 'scaler', kinds: ['apps/Deployment'], owner: 'flagger.app/Canary' },
     ...['scaler', 'both'].map((user) => ({ user, kinds: ['apps/Deployment'], paths: ['/spec/replicas'] })),
     { user: 'elsewhere', kinds: ['Secret'], environments: ['staging'] },
   ],
@@ -81,7 +82,9 @@ const judge = (request: WriteRequest, stored = STORED) =>
 async function resultOf(request: WriteRequest, stored = STORED): Promise<string> {
   const derivation = await judge(request, stored);
   if (derivation === undefined) return 'deliverer';
-  const denials = derivation.findings.filter(({ result }) => result !== 'skip').map(({ message }) => message);
+  const denials = derivation.findings
+    .filter(({ result }) => result !== 'skip')
+    .map(({ message, path }) => (!path || message.includes(path) ? message : `${message} at ${path}`));
   return denials.length > 0 ? denials.join('; ') : `allow ${derivation.owner ?? ''}`.trim();
 }
 
@@ -93,7 +96,7 @@ type Row = readonly [
 ];
 
 const differs = (path: string, owner: string, approved: string, given: string): string =>
-  `${path} differs from the template of ${owner}: the template has "${approved}", the request has "${given}"`;
+  `the template of ${owner} has "${approved}", given "${given}" at ${path}`;
 const IMAGE = '/spec/containers/0/image';
 const TEMPLATE_IMAGE = `/spec/template${IMAGE}`;
 const OF_SET = ownedBy(setOf('web:1'));
@@ -200,7 +203,7 @@ const DENIED: readonly Row[] = [
   [
     'statefulset-controller',
     { object: claimOf('data-my-store-0', { ...CLAIM, volumeName: 'pv' }) },
-    '/spec/volumeName differs from the template of StatefulSet "my-store": the template has nothing, the request has "pv"',
+    'the template of StatefulSet "my-store" has nothing, given "pv" at /spec/volumeName',
   ],
   [
     'ephemeral-volume-controller',
