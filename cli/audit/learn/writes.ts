@@ -73,7 +73,8 @@ function isEvidence({ requester, findings, scope }: DecisionPredicate): boolean 
 
 function deliveryOf({ findings, approval, verdict }: DecisionPredicate): SeenWrite['delivery'] {
   const own = findings.filter(isAboutDelivery);
-  if (own.length === 0) return undefined;
+  if (own.every(({ rule }) => rule === 'delivery.unchecked' || rule === 'delivery.unprotected'))
+    return undefined;
   if (verdict !== 'allow') return 'denied';
   if (own.some((one) => denies(one) || one.waiver !== undefined)) return 'warned';
   return approval === undefined ? 'passed' : 'approved';

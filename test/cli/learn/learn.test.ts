@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { generateKeyPair, openInputs, readSigner, signStatement } from '../../../attest/index.ts';
 import type { WriteRequest } from '../../../engine/actor/index.ts';
+import { denied, passed, UNCHECKED_APPROVALS } from '../../../engine/delivery/findings.ts';
+import type { Delivery } from '../../../engine/delivery/outcome.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { statementOf } from '../../../engine/record/statement.ts';
 import { openJudge } from '../../../engine/review/index.ts';
@@ -38,7 +40,7 @@ const jobOf = (id: number) =>
 
 type Seen = readonly [
   request: WriteRequest,
-  options?: { readonly fieldManager?: string; readonly daysAgo?: number },
+  options?: { readonly fieldManager?: string; readonly daysAgo?: number; readonly delivery?: Delivery },
 ];
 
 const WEEK: readonly Seen[] = [
@@ -80,12 +82,13 @@ async function ledgerOf(seen: readonly Seen[], keepsInputs = true): Promise<stri
     keepsInputs: true,
   });
   const items = [];
-  for (const [{ operation, user, object, old }, { daysAgo = 1, ...options } = {}] of seen) {
+  for (const [{ operation, user, object, old }, { daysAgo = 1, delivery, ...options } = {}] of seen) {
     const time = new Date(FACTS.time.getTime() - daysAgo * 86_400_000);
-    const change = changeOf(object?.value ?? {}, {
+    const change = changeOf((object ?? old)?.value ?? {}, {
       ...{ operation, user, requester: { uid: 'u', username: user.username, isAuthenticated: false } },
       request: () => Buffer.from(JSON.stringify({ userInfo: user, options })),
-      ...(old && { oldObject: old.json }),
+      ...(object && old && { oldObject: old.json }),
+      ...(delivery && { delivery }),
     });
     const judgement = judge.review(change, { ...FACTS, time });
     const kept = judgement.kept?.();
@@ -168,6 +171,34 @@ describe('audit --learn', () => {
       err: expect.stringMatching(/nothing to propose\n$/),
     });
     expect((await learn(state, '--days', '9')).out).toContain(`+  - user: ${account('retired')}\n`);
+  });
+
+  it('proposes the writes that lacked a record, and not those that passed', async () => {
+    writeFileSync(project, PROJECT);
+    const lacking = denied('candidates', { message: 'no set has this object' });
+    const warned = { delivery: { findings: [{ ...lacking, result: 'warn', wouldDeny: true } as const] } };
+    const approved = { delivery: { findings: [passed('approved', 'approved')], approval: 'a'.repeat(64) } };
+    const map = objectOf('v1/ConfigMap', 'a', {}, OF_CANARY);
+    const state = await ledgerOf([
+      [writeOf(account('a'), { old: map }), warned],
+      [writeOf(account('a'), { old: webOf(), object: webOf({ replicas: 1 }) }), approved],
+      [writeOf(account('b'), { object: map }), { delivery: { findings: [lacking] } }],
+      [writeOf(account('c'), { object: map }), { delivery: { findings: [UNCHECKED_APPROVALS] } }],
+      [writeOf(account('d'), { old: map }), { delivery: { findings: [passed('replaceable', 'harmless')] } }],
+    ]);
+    const entryOf = (name: string, comment: string): string[] =>
+      [
+        `# ${comment}`,
+        `- user: ${account(name)}`,
+        '  kinds: [ConfigMap]',
+        '  owner: flagger.app/Canary',
+        '  environments: [production]',
+      ].map((line) => `+  ${line}`);
+    expect((await learn(state)).out.split('\n').filter((line) => line.startsWith('+ '))).toEqual([
+      ...entryOf('a', '1 write'),
+      ...entryOf('b', '1 write (1 denied)'),
+      ...entryOf('c', '1 write'),
+    ]);
   });
 
   it('proposes no workloads without stored inputs, and exits with 3 without admissions', async () => {
