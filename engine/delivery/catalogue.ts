@@ -10,14 +10,14 @@ export interface Catalogue {
   listing(id: string): readonly ApprovedSet[];
   /** The records about a set, without those that prove nothing. */
   recordsOf(set: string): readonly ApprovedSet[];
-  /** An approved object with the defaults of Kubernetes, by its digest. */
-  expected(digest: string): Expected | undefined;
+  /** An object of a set with the defaults of Kubernetes. Undefined for a refused bundle, unless another one proves the same set. */
+  expected(set: ApprovedSet, id: string): Expected | undefined;
 }
 
 export function catalogueOf(
   unordered: readonly ApprovedSet[],
   orders: readonly Order[],
-  expected: ReadonlyMap<string, Expected>,
+  expected: ReadonlyMap<string, ReadonlyMap<string, Expected>>,
 ): Catalogue {
   const sets = [...unordered].sort(
     (a, b) => Date.parse(b.time) - Date.parse(a.time) || (a.record < b.record ? -1 : 1),
@@ -38,6 +38,6 @@ export function catalogueOf(
     orders,
     listing: (id) => byId.get(id) ?? [],
     recordsOf: (set) => byDigest.get(set) ?? [],
-    expected: (digest) => expected.get(digest),
+    expected: ({ digest }, id) => expected.get(digest)?.get(id),
   };
 }

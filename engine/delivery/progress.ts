@@ -24,12 +24,15 @@ const PRUNING_MS = 30_000;
 /** The statements about sets in force that would say something new. A complete set is not reported again. */
 export function progressOf(situation: Situation, isSeen: IsSeen): readonly Progress[] {
   const { timeline, catalogue } = situation;
+  let leftovers: ReadonlyMap<string, readonly string[]> | undefined;
   return [...timeline.started.values()].flatMap((start) => {
     const reported = timeline.reported.get(start.set);
     const before = reported !== undefined && reported.time >= start.time ? reported.summary : undefined;
     if (!isInForce(timeline, start.set) || before?.startsWith('complete')) return [];
     const set = catalogue.recordsOf(start.set).find(({ record }) => timeline.confirmed.has(record));
-    const applied = set && appliedOf(set, start.time, situation, isSeen);
+    leftovers ??= leftoversIn(situation);
+    const extra = (leftovers.get(start.set) ?? []).filter(isSeen);
+    const applied = set && appliedOf(set, { startedAt: start.time, extra, isSeen }, situation);
     return set === undefined || applied === undefined || summaryOf(applied) === before
       ? []
       : [{ set, applied }];
@@ -39,9 +42,12 @@ export function progressOf(situation: Situation, isSeen: IsSeen): readonly Progr
 /** The state of a set. Undefined while it is too early to call it incomplete. */
 function appliedOf(
   set: ApprovedSet,
-  startedAt: string,
+  {
+    startedAt,
+    extra,
+    isSeen,
+  }: { readonly startedAt: string; readonly extra: readonly string[]; readonly isSeen: IsSeen },
   situation: Situation,
-  isSeen: IsSeen,
 ): Progress['applied'] | undefined {
   const { timeline, environment, now } = situation;
   const isApplied = ([id, { digest }]: readonly [string, ApprovedObject]): boolean => {
@@ -58,7 +64,6 @@ function appliedOf(
     !isSeen(id) || isHook(object);
   const unseen = open.filter(isUnseen).map(([id]) => id);
   const missing = open.filter((entry) => !isUnseen(entry)).map(([id]) => id);
-  const extra = leftoversOf(set, situation).filter(isSeen);
   const status = missing.length > 0 ? 'partial' : extra.length > 0 ? 'extra' : 'complete';
   const patienceMs = durationMs(environment.completeWithin ?? '10m');
   const lastMs = [...set.objects.keys()].reduce(
@@ -87,12 +92,22 @@ function appliedOf(
   };
 }
 
-/** The objects that a set deletes or drops, and that are still there. An object that was never seen is there only if the set says so. */
-function leftoversOf(set: ApprovedSet, { timeline: { claims, seen } }: Situation): readonly string[] {
-  const isThere = (id: string): boolean =>
-    (seen.get(id)?.digest ?? (set.deletes.has(id) ? '' : GONE)) !== GONE &&
-    seen.get(`/Namespace//${partsOf(id).namespace}`)?.digest !== GONE;
-  return [...claims]
-    .filter(([id, claim]) => claim.set === set.digest && claim.digest === GONE && isThere(id))
-    .map(([id]) => id);
+/**
+ * The objects that should be gone and are still there, by the set that deletes or drops them. An object that was never seen is there only
+ * if a set lists its deletion. So is a Job, because Kubernetes removes finished Jobs without asking the webhook.
+ */
+function leftoversIn({
+  timeline: { claims, seen },
+  catalogue,
+}: Situation): ReadonlyMap<string, readonly string[]> {
+  const leftovers = new Map<string, string[]>();
+  for (const [id, { digest, set }] of claims) {
+    if (digest !== GONE || seen.get(id)?.digest === GONE) continue;
+    const isThere = (seen.has(id) && !isJob(id)) || catalogue.recordsOf(set)[0]?.deletes.has(id) === true;
+    if (!isThere || seen.get(`/Namespace//${partsOf(id).namespace}`)?.digest === GONE) continue;
+    const ids = leftovers.get(set) ?? [];
+    ids.push(id);
+    leftovers.set(set, ids);
+  }
+  return leftovers;
 }

@@ -2,7 +2,7 @@
 // What happens to the sets in force when another set starts.
 import type { ApprovedSet } from '../approved/set.ts';
 import { type DeliveryEvent, type Digests, GONE, type Start } from './events.ts';
-import { isNamespace, isWorkload } from './ids.ts';
+import { isNamespace, isWorkload, partsOf } from './ids.ts';
 import { ADOPTED, type Situation } from './situation.ts';
 import { isInForce, nextTime } from './timeline.ts';
 
@@ -70,7 +70,23 @@ export function droppedBy(
       )
       .map(([id]) => id),
   );
-  return [...new Set(dropped)];
+  const all = new Set(dropped);
+  return [...all].filter((id) => !isNamespace(id) || isEmptied(partsOf(id).name, all, set, situation));
+}
+
+/** Whether no approved object stays in a namespace. Deleting a Namespace deletes everything in it. */
+function isEmptied(
+  namespace: string,
+  dropped: ReadonlySet<string>,
+  set: ApprovedSet,
+  { timeline }: Situation,
+): boolean {
+  const staying = [...timeline.claims].filter(
+    ([id, { digest }]) => digest !== GONE && !dropped.has(id) && !set.deletes.has(id),
+  );
+  return ![...staying.map(([id]) => id), ...set.objects.keys()].some(
+    (id) => partsOf(id).namespace === namespace,
+  );
 }
 
 /** The events with which a set comes into force. `started` is the last one, so that an interrupted start can be repeated. */

@@ -23,6 +23,8 @@ export interface Intent {
 }
 
 const DEFAULT_WINDOW = '90d';
+/** How far the clock of a signer may be ahead. */
+const SKEW_MS = 5 * 60_000;
 
 /** For how many milliseconds after its end a set may be rolled back to. */
 export const rollbackMs = ({ rollback }: Situation['environment']): number =>
@@ -135,5 +137,6 @@ const isRollbackSigned = (set: ApprovedSet, endedAt: string, { catalogue, now }:
       order.kind === 'rollback' &&
       order.set === set.digest &&
       Date.parse(order.time) >= Date.parse(endedAt) &&
+      Date.parse(order.time) <= now.getTime() + SKEW_MS &&
       now.getTime() < Date.parse(order.until),
   );

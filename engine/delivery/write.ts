@@ -1,19 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 // The check of a CREATE or UPDATE: candidates, record, content, Secrets, images. The first step that fails names itself.
 import type { AdmittedObject } from '../actor/request.ts';
-import type { ApprovedSet } from '../approved/set.ts';
-import { changesOf, compareContent, foreignImages } from '../content/index.ts';
+import type { ApprovedSet, Refusal } from '../approved/set.ts';
+import {
+  type Comparison,
+  changesOf,
+  compareContent,
+  type Expected,
+  foreignImages,
+} from '../content/index.ts';
 import { UNAPPROVED } from './events.ts';
 import { type DeliveryFinding, denied, differenceFindings, passed, recordDenied } from './findings.ts';
+import { isInForce } from './timeline.ts';
 import { validityOf } from './validity.ts';
 import { byLeastChange, type Match, matchFindings, type Question, type Verdict } from './verdict.ts';
 
-type Comparison = ReturnType<typeof compareContent>;
+/** A record that counts, with the comparison of its version of the object. */
+type Candidate = Match & Comparison;
 
-/** A record that lists the object, with the comparison of its version. */
-interface Candidate extends Comparison {
+/** A record that lists the object and does not count. */
+interface Refused {
   readonly set: ApprovedSet;
-  readonly digest: string;
+  readonly refusal: Refusal;
 }
 
 /** Checks the creation or the update of an object. */
@@ -32,58 +40,76 @@ export function checkWrite(object: AdmittedObject, question: Question): Verdict 
 /** Checks an object as it is given, whether or not the request changes it. */
 export function checkObject(object: AdmittedObject, question: Question): Verdict {
   const { request, situation, intent } = question;
-  const listing = situation.catalogue.listing(request.id);
+  const listing = situation.catalogue.listing(request.id).filter(({ objects }) => objects.has(request.id));
   const compare = comparer(object, question);
-  const counting: Match[] = [];
-  const refused: { readonly set: ApprovedSet; readonly finding: DeliveryFinding }[] = [];
-  const fitting = (): readonly (Match & Candidate)[] =>
-    counting.flatMap((match) => compare(match.set).map((candidate) => ({ ...match, ...candidate })));
-  for (const set of listing.filter(({ objects }) => objects.has(request.id))) {
+  const candidates: Candidate[] = [];
+  const refused: Refused[] = [];
+  const add = (set: ApprovedSet): void => {
     const validity = validityOf(set, request.id, situation, intent);
-    if (validity.is === 'refused') refused.push({ set, finding: recordDenied(set, validity.refusal) });
-    else counting.push({ set, validity });
-  }
-  const [best] = [...fitting()].sort(
+    if (validity.is === 'refused') return void refused.push({ set, refusal: validity.refusal });
+    const comparison = compare(set);
+    if (comparison !== undefined) candidates.push({ set, validity, ...comparison });
+  };
+  // Nearly all requests apply a set in force again. They must not pay for the hundreds of earlier sets that have the object too.
+  const isCurrent = ({ digest }: ApprovedSet): boolean => isInForce(situation.timeline, digest);
+  listing.filter(isCurrent).forEach(add);
+  const isExact = ({ validity, differences, kept }: Candidate): boolean =>
+    validity.is === 'in-force' && differences.length + kept.length === 0;
+  if (!candidates.some(isExact)) listing.filter((set) => !isCurrent(set)).forEach(add);
+  candidates.sort(
     (a, b) =>
       a.differences.length - b.differences.length || a.kept.length - b.kept.length || byLeastChange(a, b),
   );
-  if (best !== undefined && best.differences.length === 0) return withImages(object, best, question);
+  const verdicts = candidates
+    .filter(({ differences }) => differences.length === 0)
+    .map((one) => withImages(object, one, question));
+  const allowed = verdicts.find(({ match }) => match !== undefined);
+  if (allowed !== undefined) return allowed;
   // If the object is what a record approves that does not count, the reason helps more than a list of differences to another set.
-  const meant = refused.slice(0, MOST_EXPLAINED).find(({ set }) => compare(set)[0]?.differences.length === 0);
-  if (meant !== undefined) return { findings: [meant.finding], seen: UNAPPROVED, mayBeStale: true };
-  const step = request.id.startsWith('/Secret/') ? 'secret' : 'content';
-  if (best === undefined)
-    return { findings: [refused[0]?.finding ?? noCandidate(question)], seen: UNAPPROVED };
-  // The objects of a refused bundle cannot be compared. If it is the newest, it is probably the one that the requester applies.
-  const [newest] = refused.filter(
-    ({ set }) => set.refusal !== undefined && Date.parse(set.time) > Date.parse(best.set.time),
-  );
-  const findings = [
-    ...differenceFindings(step, best.set, best.differences),
-    ...(newest ? [newest.finding] : []),
-  ];
-  return { findings, seen: UNAPPROVED };
+  refused.sort((a, b) => Date.parse(b.set.time) - Date.parse(a.set.time));
+  const meant = refused.slice(0, MOST_EXPLAINED).find(({ set }) => {
+    const comparison = compare(set);
+    return comparison?.differences.length === 0 && (verdicts.length === 0 || comparison.kept.length === 0);
+  });
+  if (meant !== undefined)
+    return { findings: [recordDenied(meant.set, meant.refusal)], seen: UNAPPROVED, mayBeStale: true };
+  return verdicts[0] ?? { findings: mismatch(candidates, refused, question), seen: UNAPPROVED };
 }
 
 /** The number of records that do not count and are still compared, to explain a denial. */
 const MOST_EXPLAINED = 20;
 
-/** Returns a function that compares the object with its version in a set. The list is empty if that version is not ready. */
+/** Explains why no set has the object as it is given. */
+function mismatch(
+  candidates: readonly Candidate[],
+  refused: readonly Refused[],
+  question: Question,
+): readonly DeliveryFinding[] {
+  const nearest = candidates.find(({ validity }) => validity.is !== 'rollback') ?? candidates[0];
+  const [first] = refused;
+  if (nearest === undefined)
+    return [first === undefined ? noCandidate(question) : recordDenied(first.set, first.refusal)];
+  // The objects of a refused bundle cannot be compared. If it is the newest, it is probably the one that the requester applies.
+  const unproved = refused
+    .filter(({ set }) => set.refusal !== undefined && Date.parse(set.time) > Date.parse(nearest.set.time))
+    .slice(0, 1);
+  const step = question.request.id.startsWith('/Secret/') ? 'secret' : 'content';
+  return [
+    ...differenceFindings(step, nearest.set, nearest.differences),
+    ...unproved.map(({ set, refusal }) => recordDenied(set, refusal)),
+  ];
+}
+
+/** Returns a function that compares the object with its version in a set. Sets that have the same version share one comparison. */
 function comparer(given: AdmittedObject, { request, situation, mutations, definitions }: Question) {
-  const known = new Map<string, Comparison>();
-  const about = {
-    given,
-    mutations,
-    ...(request.old && { old: request.old }),
-    ...(definitions && { definitions }),
-  };
-  return (set: ApprovedSet): readonly Candidate[] => {
-    const digest = set.objects.get(request.id)?.digest ?? '';
-    const expected = situation.catalogue.expected(digest);
-    if (expected === undefined) return [];
-    const comparison = known.get(digest) ?? compareContent(expected, about);
-    known.set(digest, comparison);
-    return [{ set, digest, ...comparison }];
+  const known = new Map<Expected, Comparison>();
+  return (set: ApprovedSet): Comparison | undefined => {
+    const expected = situation.catalogue.expected(set, request.id);
+    if (expected === undefined) return undefined;
+    const comparison =
+      known.get(expected) ?? compareContent(expected, { given, old: request.old, mutations, definitions });
+    known.set(expected, comparison);
+    return comparison;
   };
 }
 
@@ -93,8 +119,11 @@ const noCandidate = ({ request, situation }: Question): DeliveryFinding =>
   });
 
 /** The last step. An image may equal the stored one and pass the comparison, although the record does not have it. */
-function withImages(object: AdmittedObject, best: Match & Candidate, { mutations }: Question): Verdict {
-  const { set, validity, kept, digest } = best;
+function withImages(
+  object: AdmittedObject,
+  { set, validity, kept }: Candidate,
+  { mutations, request }: Question,
+): Verdict {
   const foreign = foreignImages(object.value, set.images, mutations).map(({ path, ref }) =>
     denied('images', { message: `image ${JSON.stringify(ref)} is not among those of the record` }, path),
   );
@@ -103,5 +132,6 @@ function withImages(object: AdmittedObject, best: Match & Candidate, { mutations
   const stays = kept.map((path) =>
     passed('kept', 'this field keeps its stored value, and not the approved one', path),
   );
-  return { findings: [...matchFindings(match), ...stays], match, ...(kept.length === 0 && { seen: digest }) };
+  const seen = kept.length === 0 ? set.objects.get(request.id)?.digest : undefined;
+  return { findings: [...matchFindings(match), ...stays], match, ...(seen && { seen }) };
 }

@@ -13,6 +13,7 @@ import {
   isDenial,
   withWayForward,
 } from '../../engine/delivery/findings.ts';
+import { isReleaseSecret } from '../../engine/delivery/helm.ts';
 import type { Question, Verdict } from '../../engine/delivery/verdict.ts';
 import type { Delivered } from '../admission/handler.ts';
 import { WebhookError } from '../error.ts';
@@ -56,7 +57,10 @@ export async function admit(
   frame: AdmitFrame,
 ): Promise<Delivered> {
   const { project } = frame.protection.found;
-  const base = environment.require?.includes('policy') ? {} : ({ skipsRules: true } as const);
+  // A Scale and a release of Helm are in no manifest. A rule such as "each object has an owner" would stop autoscalers and Helm.
+  const hasRules =
+    environment.require?.includes('policy') && request.subResource !== 'scale' && !isReleaseSecret(request);
+  const base = hasRules ? {} : ({ skipsRules: true } as const);
   const derived =
     request.operation === 'CONNECT'
       ? undefined

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prepares the verified bundles for admissions: each object gets the defaults of Kubernetes before its set is put into use.
-import type { Approvals } from '../../engine/approved/set.ts';
+import type { Approvals, ApprovedObject, ApprovedSet } from '../../engine/approved/set.ts';
 import { type Expected, expectObjects } from '../../engine/content/index.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { type Catalogue, catalogueOf } from '../../engine/delivery/catalogue.ts';
+import { partsOf } from '../../engine/delivery/ids.ts';
 
 /** The catalogues of a server's environments. */
 export interface Catalogues {
@@ -13,48 +14,40 @@ export interface Catalogues {
   use(approvals: Approvals, environments: readonly Environment[]): Promise<void>;
 }
 
+/** The objects of one set with their defaults, by id. */
 type Prepared = ReadonlyMap<string, Expected>;
+
+/** What has been prepared for one version of Kubernetes: the sets by their digest, and the objects that sets may share by theirs. */
+interface Cache {
+  readonly kubernetes: string | undefined;
+  readonly sets: Map<string, Prepared>;
+  readonly shared: Map<string, Expected>;
+}
 
 const EMPTY = catalogueOf([], [], new Map());
 
 export function openCatalogues(toolchain: string): Catalogues {
   const catalogues = new Map<string, Catalogue>();
-  const prepared = new Map<string, { readonly kubernetes: string | undefined; readonly objects: Prepared }>();
+  const caches = new Map<string, Cache>();
 
   async function useIn({ name, kubernetes }: Environment, approvals: Approvals): Promise<void> {
     const sets = approvals.sets.filter(({ environment }) => environment === name);
     const orders = approvals.orders.filter(({ environment }) => environment === name);
-    const before = prepared.get(name);
-    const known: Prepared =
-      before !== undefined && before.kubernetes === kubernetes ? before.objects : new Map();
-    // Revocations must count even if the new objects take long, or cannot be prepared.
-    if (known.size > 0) {
-      const ready = sets.filter(({ objects }) =>
-        [...objects.values()].every(({ digest }) => known.has(digest)),
-      );
-      catalogues.set(name, catalogueOf(ready, orders, known));
-    }
-    // A refused bundle proves nothing about its objects, so it could claim the digest of another one.
-    const all = sets
-      .filter(({ refusal }) => refusal === undefined)
-      .flatMap(({ objects }) => [...objects.values()]);
-    const fresh = [
-      ...new Map(all.filter(({ digest }) => !known.has(digest)).map(({ digest, json }) => [digest, json])),
-    ];
-    const made =
-      fresh.length === 0
-        ? []
-        : await expectObjects(
-            fresh.map(([, json]) => json),
-            { toolchain, ...(kubernetes === undefined ? {} : { kubernetes }) },
-          );
-    const objects = new Map<string, Expected>();
-    const add = (digest: string, expected: Expected | undefined): unknown =>
-      expected && objects.set(digest, expected);
-    for (const { digest } of all) add(digest, known.get(digest));
-    for (const [index, [digest]] of fresh.entries()) add(digest, made[index]);
-    prepared.set(name, { kubernetes, objects });
-    catalogues.set(name, catalogueOf(sets, orders, objects));
+    const before = caches.get(name);
+    const cache: Cache =
+      before !== undefined && before.kubernetes === kubernetes
+        ? before
+        : { kubernetes, sets: new Map(), shared: new Map() };
+    // A refused bundle proves nothing about its objects, so it could claim the digest of another set.
+    const isReady = ({ refusal, digest }: ApprovedSet): boolean =>
+      refusal !== undefined || cache.sets.has(digest);
+    // Revocations must count even if the new sets take long, or cannot be prepared.
+    if (before !== undefined) catalogues.set(name, catalogueOf(sets.filter(isReady), orders, before.sets));
+    for (const set of sets)
+      if (!isReady(set)) cache.sets.set(set.digest, await prepare(set, cache, toolchain));
+    forgetOthers(sets, cache);
+    caches.set(name, cache);
+    catalogues.set(name, catalogueOf(sets, orders, cache.sets));
   }
 
   return {
@@ -63,4 +56,50 @@ export function openCatalogues(toolchain: string): Catalogues {
       for (const environment of environments) await useIn(environment, approvals);
     },
   };
+}
+
+const DEFINITION = 'apiextensions.k8s.io/CustomResourceDefinition//';
+
+/**
+ * Prepares the objects of a set. A custom object is never shared if its set defines its kind: the defaults in a set that nobody has
+ * approved would otherwise change the meaning of an approved one.
+ */
+async function prepare(
+  { objects }: ApprovedSet,
+  { kubernetes, shared }: Cache,
+  toolchain: string,
+): Promise<Prepared> {
+  const definitions = [...objects.keys()].filter((id) => id.startsWith(DEFINITION));
+  const groups = new Set(definitions.map((id) => partsOf(id).name.replace(/^[^.]*\./, '')));
+  const prepared = new Map<string, Expected>();
+  const fresh: (readonly [string, ApprovedObject])[] = [];
+  for (const [id, object] of objects) {
+    const known =
+      id.startsWith(DEFINITION) || groups.has(partsOf(id).group) ? undefined : shared.get(object.digest);
+    if (known === undefined) fresh.push([id, object]);
+    else prepared.set(id, known);
+  }
+  const made = await expectObjects(
+    fresh.map(([, { json }]) => json),
+    { toolchain, kubernetes },
+  );
+  for (const [index, [id, { digest }]] of fresh.entries()) {
+    const expected = made[index];
+    if (expected === undefined) continue;
+    if (expected.definition !== undefined) prepared.set(id, expected);
+    else {
+      if (!shared.has(digest)) shared.set(digest, expected);
+      prepared.set(id, shared.get(digest) ?? expected);
+    }
+  }
+  return prepared;
+}
+
+function forgetOthers(sets: readonly ApprovedSet[], cache: Cache): void {
+  const digests = new Set(sets.map(({ digest }) => digest));
+  const gone = [...cache.sets.keys()].filter((digest) => !digests.has(digest));
+  if (gone.length === 0) return;
+  for (const digest of gone) cache.sets.delete(digest);
+  const used = new Set([...cache.sets.values()].flatMap((prepared) => [...prepared.values()]));
+  for (const [digest, expected] of cache.shared) if (!used.has(expected)) cache.shared.delete(digest);
 }

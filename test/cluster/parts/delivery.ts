@@ -20,7 +20,11 @@ const other = (name: string, more: object): object => ({
   ...{ name, tier: 'production', namespaces: [name], packs: [{ name: 'baseline' }], approvals: APPROVALS },
   ...more,
 });
-const OTHERS = [other('today', {}), other('chosen', { require: ['policy'] }), other('signed', { require: ['record'] })];
+const OTHERS = [
+  other('today', {}),
+  other('chosen', { require: ['policy'] }),
+  other('signed', { require: ['record'] }),
+];
 
 export async function run(setting: PartSetting): Promise<void> {
   const { programs, directory, tally } = setting;
@@ -41,7 +45,10 @@ export async function run(setting: PartSetting): Promise<void> {
 
     await tally.check(`${PAGE} runs as it is written, and shows the real denial`, async () => {
       const script = scriptOf(PAGE);
-      const outputs = await script.run('way', openTerminal(setting, { cwd: folder, env: { KUBECONFIG: alice.kubeconfig } }));
+      const outputs = await script.run(
+        'way',
+        openTerminal(setting, { cwd: folder, env: { KUBECONFIG: alice.kubeconfig } }),
+      );
       expectParts('denial', outputs.at(-1) ?? '', snippetOf(PAGE, 'denial').trim().split('…'));
       expectSame('blocks that did not run', script.unused(), []);
       await waitUntilReady(alice, { kind: 'Deployment', namespace: 'shop', name: 'web' });
@@ -51,12 +58,17 @@ export async function run(setting: PartSetting): Promise<void> {
     await tally.check('the record of the admission names the approving record and the actor', async () => {
       const predicates = await predicatesOf(scene.settings.state, 'apps/Deployment/shop/web');
       const first = predicates.find((one) => field(one, 'verdict') === 'allow');
-      const told = [field(first, 'actor', 'class'), field(first, 'actor', 'id'), typeof field(first, 'approval', 'sha256')];
+      const told = [
+        field(first, 'actor', 'class'),
+        field(first, 'actor', 'id'),
+        typeof field(first, 'approval', 'sha256'),
+      ];
       expectSame('class, id and approval', told, ['deliverer', 'alice', 'string']);
       return undefined;
     });
 
-    const create = (namespace: string, object: object) => call(alice, 'POST', `/api/v1/namespaces/${namespace}/pods`, object);
+    const create = (namespace: string, object: object) =>
+      call(alice, 'POST', `/api/v1/namespaces/${namespace}/pods`, object);
     await tally.check('approvals without require admit as before, with a warning', async () => {
       const { status, warnings } = await create('today', pod('a', []));
       expectSame('status', status, 201);
@@ -64,19 +76,30 @@ export async function run(setting: PartSetting): Promise<void> {
       return undefined;
     });
 
-    await tally.check('require: [policy] admits without a record and without that warning, and gets no deletions', async () => {
-      const { status, warnings } = await create('chosen', pod('a', []));
-      expectSame('status and warnings', [status, warnings], [201, []]);
-      expectSame('exit code', (await kubectl(alice, ['-n', 'chosen', 'delete', 'pod', 'a', '--wait=false'])).code, 0);
-      return undefined;
-    });
+    await tally.check(
+      'require: [policy] admits without a record and without that warning, and gets no deletions',
+      async () => {
+        const { status, warnings } = await create('chosen', pod('a', []));
+        expectSame('status and warnings', [status, warnings], [201, []]);
+        expectSame(
+          'exit code',
+          (await kubectl(alice, ['-n', 'chosen', 'delete', 'pod', 'a', '--wait=false'])).code,
+          0,
+        );
+        return undefined;
+      },
+    );
 
     await tally.check('require: [record] runs no rules, and [policy, record] runs both checks', async () => {
       const rulesIn = async (namespace: string): Promise<readonly string[]> => {
         const { message } = await create(namespace, pod('a', ['hostPID']));
         return [...message.matchAll(/^- (\w+)\./gm)].map(([, family = '']) => family);
       };
-      expectSame('rules', [await rulesIn('signed'), await rulesIn('shop')], [['delivery'], ['delivery', 'pod']]);
+      expectSame(
+        'rules',
+        [await rulesIn('signed'), await rulesIn('shop')],
+        [['delivery'], ['delivery', 'pod']],
+      );
       return undefined;
     });
 
@@ -85,7 +108,10 @@ export async function run(setting: PartSetting): Promise<void> {
       const args = [LAUNCHER, 'replay', '--partial', '--from', '2000-01-01', '--state', scene.settings.state];
       const { code, stdout, stderr } = await runProgram(process.execPath, args, '', 180_000);
       expectSame(`exit code (${stdout}${stderr})`, code, 0);
-      return /^replayed (\d+ records): \d+ the same, 0 differ$/m.exec(stdout)?.[1] ?? Promise.reject(new Error(stdout));
+      return (
+        /^replayed (\d+ records): \d+ the same, 0 differ$/m.exec(stdout)?.[1] ??
+        Promise.reject(new Error(stdout))
+      );
     });
   } finally {
     await cluster.stop();

@@ -12,13 +12,19 @@ import { createNamespace } from '../workloads.ts';
 
 export async function run({ programs, directory, tally }: PartSetting): Promise<void> {
   const people = ['pipeline', 'alice', 'mallory'];
-  const cluster = await startWholeCluster(programs, join(directory, 'cluster'), { people, nodeGraceSeconds: 5 });
+  const cluster = await startWholeCluster(programs, join(directory, 'cluster'), {
+    people,
+    nodeGraceSeconds: 5,
+  });
   try {
     await createNamespace(cluster.access, 'shop');
     const stage = await startStage(cluster, directory);
     try {
       await liveWeek(stage, tally);
-      await tally.check('the ledger has no denial of Kubernetes, no allow of the intruder, and tells the week', () => audit(stage));
+      await tally.check(
+        'the ledger has no denial of Kubernetes, no allow of the intruder, and tells the week',
+        () => audit(stage),
+      );
       await tally.check('the ledger verifies', async () => {
         const args = [LAUNCHER, 'records', 'verify', '--state', stage.state, '--ledger', stage.postgres.url];
         const { code, stdout, stderr } = await runProgram(process.execPath, args);
@@ -39,21 +45,43 @@ async function audit(stage: Stage): Promise<string> {
     statements.filter(({ type }) => type.includes(part)).map(({ predicate }) => predicate);
   const decisions = ofType('deployment-decision');
   const usersWith = (verdict: string): readonly string[] => [
-    ...new Set(decisions.filter((one) => field(one, 'verdict') === verdict).map((one) => String(field(one, 'requester', 'id')))),
+    ...new Set(
+      decisions
+        .filter((one) => field(one, 'verdict') === verdict)
+        .map((one) => String(field(one, 'requester', 'id'))),
+    ),
   ];
   // Alice tried her fix until the break-glass had arrived.
-  expectSame('denied users', usersWith('deny').filter((user) => user !== 'alice').sort(), ['mallory', 'pipeline']);
+  expectSame(
+    'denied users',
+    usersWith('deny')
+      .filter((user) => user !== 'alice')
+      .sort(),
+    ['mallory', 'pipeline'],
+  );
   expectSame('the intruder is allowed', usersWith('allow').includes('mallory'), false);
   expectSame('users with errors', usersWith('error'), []);
-  const relations = decisions.map((one) => field(one, 'previous', 'relation')).filter((one) => one !== undefined);
+  const relations = decisions
+    .map((one) => field(one, 'previous', 'relation'))
+    .filter((one) => one !== undefined);
   expectSame('relations', [...new Set(relations)], ['supersedes', 'rollback-to']);
   expectSame('statuses', [...new Set(ofType('/applied/').map((one) => field(one, 'status')))], ['complete']);
-  expectParts('actors', decisions.map((one) => field(one, 'actor', 'class')).join(), ['deliverer', 'controller', 'break-glass']);
+  expectParts('actors', decisions.map((one) => field(one, 'actor', 'class')).join(), [
+    'deliverer',
+    'controller',
+    'break-glass',
+  ]);
   // The database was down for an hour from the 96th hour on. The records of that time were written afterwards.
-  const times = decisions.map((one) => [Date.parse(String(field(one, 'time'))), field(one, 'actor', 'class')] as const);
+  const times = decisions.map(
+    (one) => [Date.parse(String(field(one, 'time'))), field(one, 'actor', 'class')] as const,
+  );
   const startMs = times[0]?.[0] ?? 0;
   const during = times.filter(([ms]) => ms - startMs > 96.4 * 3_600_000 && ms - startMs < 96.9 * 3_600_000);
-  expectSame('classes of the admissions during the outage', [...new Set(during.map(([, kind]) => kind))], ['controller']);
+  expectSame(
+    'classes of the admissions during the outage',
+    [...new Set(during.map(([, kind]) => kind))],
+    ['controller'],
+  );
   expectSame('coverage gaps', ofType('coverage-gap'), []);
   return `${decisions.length} decisions`;
 }

@@ -44,7 +44,9 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
     await tally.check(title, async () => {
       await live();
       const intruder = cluster.person('mallory');
-      await Promise.all(ATTEMPTS.map(([step, args, input]) => denied(intruder, `delivery.${step}`, args, input)));
+      await Promise.all(
+        ATTEMPTS.map(([step, args, input]) => denied(intruder, `delivery.${step}`, args, input)),
+      );
       pass(24);
       return undefined;
     });
@@ -71,28 +73,37 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
     await Promise.all([waitUntilReady(admin, WEB, 3), waitUntilReady(admin, DB), isComplete(set)]);
   });
 
-  await day('Tuesday: the set is applied again after startBy, and people restart and delete pods', async () => {
-    await deploy(1);
-    await deploy(1, '--server-side', '--force-conflicts');
-    await allowed(alice, 'shop', ['rollout', 'restart', 'deployment/web', 'statefulset/db']);
-    await allowed(alice, 'shop', ['delete', 'pods', '--selector', 'app=web', '--wait=false']);
-    await Promise.all([waitUntilReady(admin, WEB, 3), waitUntilReady(admin, DB)]);
-  });
+  await day(
+    'Tuesday: the set is applied again after startBy, and people restart and delete pods',
+    async () => {
+      await deploy(1);
+      await deploy(1, '--server-side', '--force-conflicts');
+      await allowed(alice, 'shop', ['rollout', 'restart', 'deployment/web', 'statefulset/db']);
+      await allowed(alice, 'shop', ['delete', 'pods', '--selector', 'app=web', '--wait=false']);
+      await Promise.all([waitUntilReady(admin, WEB, 3), waitUntilReady(admin, DB)]);
+    },
+  );
 
   await day('Wednesday: a replica is replaced by one without state, and a node is lost', async () => {
     await stage.replaceReplica();
-    await allowed(pipeline, 'shop', ['apply', '-f', '-'], { ...shop(1)[1], stringData: { password: 'ROTATED' } });
+    await allowed(pipeline, 'shop', ['apply', '-f', '-'], {
+      ...shop(1)[1],
+      stringData: { password: 'ROTATED' },
+    });
     await survive(3);
   });
 
-  await day('Thursday: a new version supersedes the old one, which a stale job then cannot bring back', async () => {
-    const set = await stage.release(shop(2));
-    sets.push(set);
-    await deploy(2);
-    await allowed(pipeline, 'shop', ['delete', 'configmap', 'settings-1']);
-    await Promise.all([waitUntilReady(admin, WEB, 4), isComplete(set)]);
-    await denied(pipeline, 'superseded it', ['apply', '-f', '-'], listOf(shop(1)));
-  });
+  await day(
+    'Thursday: a new version supersedes the old one, which a stale job then cannot bring back',
+    async () => {
+      const set = await stage.release(shop(2));
+      sets.push(set);
+      await deploy(2);
+      await allowed(pipeline, 'shop', ['delete', 'configmap', 'settings-1']);
+      await Promise.all([waitUntilReady(admin, WEB, 4), isComplete(set)]);
+      await denied(pipeline, 'superseded it', ['apply', '-f', '-'], listOf(shop(1)));
+    },
+  );
 
   await day('Friday: the database is down for an hour, pods come back, and changes wait', async () => {
     const change = { ...shop(2)[1], stringData: { password: 'DURING THE OUTAGE' } };
@@ -104,7 +115,9 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
     await stage.postgres.start();
     await stage.balancer.disconnect();
     await until('the change goes through', async () => {
-      const tries = Array.from({ length: 4 }, () => kubectl(pipeline, ['replace', '-f', '-'], JSON.stringify(change)));
+      const tries = Array.from({ length: 4 }, () =>
+        kubectl(pipeline, ['replace', '-f', '-'], JSON.stringify(change)),
+      );
       return (await Promise.all(tries)).every(({ stderr }) => !stderr.includes('countersign'));
     });
   });
@@ -120,17 +133,20 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
     await waitUntilReady(admin, WEB, 3);
   });
 
-  await day('Sunday: a change during a break-glass heals, and is repaired back to the approved set', async () => {
-    const fix = ['-n', 'shop', 'set', 'image', 'deployment/web', `web=${imageOf(7)}`];
-    await office.sign('bob', ['break-glass', '--incident', 'INC-1', '--for', '1h']);
-    await until('the glass is broken', async () => (await kubectl(alice, fix)).code === 0);
-    await waitUntilReady(admin, WEB, 3);
-    pass(2);
-    await allowed(alice, 'shop', ['delete', 'pods', '--selector', 'app=web', '--wait=false']);
-    await waitUntilReady(admin, WEB, 3);
-    await deploy(1);
-    const stored = await must(admin, 'GET', '/apis/apps/v1/namespaces/shop/deployments/web');
-    expectSame('image', field(stored, 'spec', 'template', 'spec', 'containers', 0, 'image'), imageOf(1));
-    await waitUntilReady(admin, WEB, 3);
-  });
+  await day(
+    'Sunday: a change during a break-glass heals, and is repaired back to the approved set',
+    async () => {
+      const fix = ['-n', 'shop', 'set', 'image', 'deployment/web', `web=${imageOf(7)}`];
+      await office.sign('bob', ['break-glass', '--incident', 'INC-1', '--for', '1h']);
+      await until('the glass is broken', async () => (await kubectl(alice, fix)).code === 0);
+      await waitUntilReady(admin, WEB, 3);
+      pass(2);
+      await allowed(alice, 'shop', ['delete', 'pods', '--selector', 'app=web', '--wait=false']);
+      await waitUntilReady(admin, WEB, 3);
+      await deploy(1);
+      const stored = await must(admin, 'GET', '/apis/apps/v1/namespaces/shop/deployments/web');
+      expectSame('image', field(stored, 'spec', 'template', 'spec', 'containers', 0, 'image'), imageOf(1));
+      await waitUntilReady(admin, WEB, 3);
+    },
+  );
 }

@@ -7,7 +7,8 @@ const object = (apiVersion: string, kind: string, name: string, rest: object): o
   ...rest,
 });
 
-export const imageOf = (version: number): string => `registry.example/web@sha256:${String(version).repeat(64)}`;
+export const imageOf = (version: number): string =>
+  `registry.example/web@sha256:${String(version).repeat(64)}`;
 
 const selecting = (name: string) => ({ selector: { matchLabels: { app: name } } });
 
@@ -26,7 +27,9 @@ export function shop(version: 1 | 2): readonly object[] {
     object('apps/v1', 'Deployment', 'web', {
       spec: { ...selecting('web'), template: template('web', [], { containers: [container] }) },
     }),
-    object('apps/v1', 'StatefulSet', 'db', { spec: { ...selecting('db'), replicas: 1, template: template('db', []) } }),
+    object('apps/v1', 'StatefulSet', 'db', {
+      spec: { ...selecting('db'), replicas: 1, template: template('db', []) },
+    }),
     object('autoscaling/v2', 'HorizontalPodAutoscaler', 'web', {
       spec: { ...scaled, minReplicas: version + 2, maxReplicas: version + 2 },
     }),

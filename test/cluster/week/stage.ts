@@ -49,14 +49,39 @@ export async function startStage(cluster: WholeCluster, directory: string): Prom
     project: { deliverers: [{ name: 'pipeline', users: ['pipeline'], tools: ['kubectl'] }] },
   });
   await must(cluster.access, 'POST', '/api/v1/namespaces', { metadata: { name: 'countersign' } });
-  await must(cluster.access, 'POST', '/api/v1/namespaces/countersign/secrets', { metadata: { name: 'keys' } });
+  await must(cluster.access, 'POST', '/api/v1/namespaces/countersign/secrets', {
+    metadata: { name: 'keys' },
+  });
 
   async function start(name: string): Promise<Serve & { readonly port: number }> {
-    const env = { POD_NAME: name, WEEK_CLOCK: clock, NODE_OPTIONS: `--require ${join(import.meta.dirname, 'clock.cjs')}` };
+    const env = {
+      POD_NAME: name,
+      WEEK_CLOCK: clock,
+      NODE_OPTIONS: `--require ${join(import.meta.dirname, 'clock.cjs')}`,
+    };
     const settings = { state: join(directory, name), port: await freePort(), directory, env };
     const serve = await startServe(settings, name, [
-      ...['--project', office.projectFile, '--ledger', postgres.url, '--kubeconfig', cluster.access.kubeconfig],
-      ...['--register', '--url', balancer.url, '--secret', 'keys', '--threads', '1', '--readers', '0', '--drain-delay', '0'],
+      ...[
+        '--project',
+        office.projectFile,
+        '--ledger',
+        postgres.url,
+        '--kubeconfig',
+        cluster.access.kubeconfig,
+      ],
+      ...[
+        '--register',
+        '--url',
+        balancer.url,
+        '--secret',
+        'keys',
+        '--threads',
+        '1',
+        '--readers',
+        '0',
+        '--drain-delay',
+        '0',
+      ],
     ]);
     return { ...serve, port: settings.port };
   }
@@ -73,7 +98,10 @@ export async function startStage(cluster: WholeCluster, directory: string): Prom
       await Promise.all([first, second].map((one) => untilLogged(one, `"record":"${approved.record}"`)));
       return approved;
     },
-    logged: (text) => until(`a replica logs ${text}`, () => [first, second].some(({ running }) => running.output().includes(text))),
+    logged: (text) =>
+      until(`a replica logs ${text}`, () =>
+        [first, second].some(({ running }) => running.output().includes(text)),
+      ),
     async replaceReplica() {
       balancer.use([first.port]);
       await balancer.disconnect();
@@ -88,7 +116,10 @@ export async function startStage(cluster: WholeCluster, directory: string): Prom
       try {
         return (await rows.entries(0, await rows.size())).map(({ payload }) => {
           const statement: unknown = JSON.parse(Buffer.from(payload).toString());
-          return { type: String(field(statement, 'predicateType')), predicate: field(statement, 'predicate') };
+          return {
+            type: String(field(statement, 'predicateType')),
+            predicate: field(statement, 'predicate'),
+          };
         });
       } finally {
         await rows.close();

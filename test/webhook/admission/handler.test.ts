@@ -132,3 +132,53 @@ describe('an object that a controller makes', () => {
     expect(await judged({ place })).toEqual(['error']);
   });
 });
+
+describe('an admission in a protected environment', () => {
+  const delivery = { findings: [] };
+
+  it('is answered only after its record and the start of its set are durable', async () => {
+    const { outcome, did } = await answer([], {
+      deliver: async () => ({
+        delivery,
+        onAllowed: () => Promise.reject(new WebhookError('SET_OVERTAKEN', 'late')),
+      }),
+    });
+    expect([did, outcome.allowed, outcome.failure?.code]).toEqual([
+      ['judged', 'recorded'],
+      false,
+      'SET_OVERTAKEN',
+    ]);
+  });
+
+  it('starts nothing if the rules deny it', async () => {
+    const started: string[] = [];
+    const judge: Admission['judge'] = async (...args) => ({
+      ...(await judgingBy({ review: () => judgementOf() })(...args)),
+      answer: { allowed: false },
+    });
+    await answer([], {
+      judge,
+      deliver: async () => ({ delivery, onAllowed: async () => void started.push('set') }),
+    });
+    expect(started).toEqual([]);
+  });
+
+  it('does not wait for the ledger if it is derived', async () => {
+    const queued: string[] = [];
+    const { outcome, did } = await answer([], {
+      deliver: async () => ({ delivery, isDerived: true }),
+      recordLater: (statement) => void queued.push(JSON.parse(statement).predicate.verdict),
+    });
+    expect([did, queued, outcome.allowed, outcome.recordId]).toEqual([
+      ['judged'],
+      ['allow'],
+      true,
+      undefined,
+    ]);
+  });
+
+  it('is refused if the comparison fails', async () => {
+    const { outcome, did } = await answer([], { deliver: () => Promise.reject(new Error('broken')) });
+    expect([did, outcome.allowed, outcome.failure?.code]).toEqual([[], false, 'INTERNAL']);
+  });
+});

@@ -2,3 +2,4 @@
 // The cases share one file, because each test file would load Kubernetes' types again.
 import './steps.ts';
 import './time.ts';
+import './ledger.ts';

@@ -153,6 +153,44 @@ describe('a write of a deliverer', () => {
     expect((await world.apply(config('a'))).skipsRules).toBe(true);
   });
 
+  it('does not get the defaults of a definition that another set has', async () => {
+    const world = await openWorld();
+    const widget = {
+      apiVersion: 'example.com/v1',
+      kind: 'Widget',
+      metadata: { name: 'a', namespace: 'shop' },
+      spec: {},
+    };
+    const spec = { type: 'object', properties: { root: { type: 'boolean', default: true } } };
+    const versions = [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', properties: { spec } } },
+      },
+    ];
+    const definition = {
+      ...{
+        apiVersion: 'apiextensions.k8s.io/v1',
+        kind: 'CustomResourceDefinition',
+        metadata: { name: 'widgets.example.com' },
+      },
+      spec: {
+        group: 'example.com',
+        scope: 'Namespaced',
+        names: { kind: 'Widget', plural: 'widgets' },
+        versions,
+      },
+    };
+    const given = { ...widget, spec: { root: true } };
+    await world.publish([definition, widget], { approvers: [] });
+    await world.publish([widget]);
+    expect(rulesOf(await world.apply(given))).toEqual(['record']);
+    await world.publish([definition, widget]);
+    expect(rulesOf(await world.apply(given))).toEqual(['approved']);
+  });
+
   it('leaves a connection to the rules', async () => {
     const world = await openWorld();
     const options = { apiVersion: 'v1', kind: 'PodExecOptions', metadata: { name: 'web' } };
@@ -261,6 +299,10 @@ describe('scaling by a person', () => {
     expect(rulesOf(await world.send(web(), request(from, to), { user: 'alice' }))).toEqual(rules);
   });
 
+  it('is not judged by the rules, which are written for manifests', async () => {
+    expect((await (await openWorld()).send(web(), request(5, 5))).skipsRules).toBe(true);
+  });
+
   it('is denied if the set has not started', async () => {
     const world = await openWorld();
     await world.publish([web()]);
@@ -332,6 +374,14 @@ describe('a deletion', () => {
     await world.deploy([config('shared'), web()], { application: 'a' });
     await world.deploy([web('2')], { application: 'a' });
     expect(rulesOf(await world.remove(config('shared')))).toEqual(['delete']);
+  });
+
+  it('is denied for a dropped Namespace in which approved objects stay', async () => {
+    const world = await openWorld();
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
+    await world.deploy([namespace, web()]);
+    await world.deploy([web('2')]);
+    expect(rulesOf(await world.remove(namespace))).toEqual(['delete']);
   });
 
   it('is denied after a small fix that has only one of many objects', async () => {
