@@ -75,6 +75,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 20,
   },
   {
+    name: 'cluster: the way of a change, and a week of life',
+    command: npm('test:cluster', '--', 'delivery', 'week'),
+    about: [...CLUSTER, 'engine/delivery', 'engine/approved', 'docs/delivery.md'],
+    minutes: 20,
+  },
+  {
     name: 'container image',
     command: npm('test:container'),
     about: ['deploy', 'cli/launcher.cjs', 'test/container'],
