@@ -6,7 +6,7 @@ import { parse } from 'yaml';
 import { call, field, kubectl, run as runProgram } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { startScene } from '../delivery/scene.ts';
-import { pod, workload } from '../healing/objects.ts';
+import { baseline, pod, workload } from '../healing/objects.ts';
 import { predicatesOf } from '../healing/scene.ts';
 import type { PartSetting } from '../part.ts';
 import { openTerminal, scriptOf, snippetOf } from '../script.ts';
@@ -17,7 +17,7 @@ import { createNamespace, waitUntilReady } from '../workloads.ts';
 const PAGE = 'delivery.md';
 const APPROVALS = [{ role: 'security', count: 2, from: ['security'] }];
 const other = (name: string, more: object): object => ({
-  ...{ name, tier: 'production', namespaces: [name], packs: [{ name: 'baseline' }], approvals: APPROVALS },
+  ...{ name, tier: 'production', namespaces: [name], packs: [baseline()], approvals: APPROVALS },
   ...more,
 });
 const OTHERS = [
