@@ -120,7 +120,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     ...(policies.refresh === undefined ? {} : { refresh: policies.refresh }),
     record: (statement, kept) => recordKept(statement, kept, { recording, keeper }),
     recordLater: (statement, kept) => void coverage.recordLater(statement, kept),
-    checks: checks.service({ place: ledger, recording, keeper }),
+    checks: checks.service({ place: ledger, recording, keeper, published: deliveries.published }),
     applied: { place: ledger, api: connection?.api },
     readers,
     isWarm: warming.isWarm,

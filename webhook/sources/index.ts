@@ -37,6 +37,8 @@ export interface RecordSources {
 }
 
 const FIRST_MS = 60_000;
+/** The worker is beside this file: `.ts` in the source tree, `.js` in the build. */
+const FILE = import.meta.url.endsWith('.ts') ? './sources_worker.ts' : './sources_worker.js';
 
 /** Opens the sources. The thread starts with the first Project that has sources or protected environments. */
 export function openRecordSources(options: RecordSourcesOptions): RecordSources {
@@ -53,7 +55,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   let isClosed = false;
 
   const thread = openThread<Question, Answer, PackedError>({
-    file: new URL('./sources_worker.ts', import.meta.url),
+    file: new URL(FILE, import.meta.url),
     data: options.state,
     // The driver of PostgreSQL reads PGPASSWORD and its other settings from the environment.
     env: 'shared',
@@ -65,8 +67,13 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   });
 
   async function sendFrame(use: SourcesFrame): Promise<void> {
-    const { restored = new Map() } = await thread.ask({ use });
-    status.list(new Map(use.sources.map(({ at, name }) => [name, restored.get(at)])));
+    try {
+      const { restored } = await thread.ask({ use });
+      for (const { at, name } of use.sources) status.restore(name, restored?.get(at));
+    } catch (error) {
+      framed = undefined;
+      throw error;
+    }
   }
 
   async function ask(question: Question): Promise<Answer> {
@@ -98,7 +105,10 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   }
 
   async function poll({ at, name }: PolledSource, signal: AbortSignal): Promise<boolean> {
-    const { polled } = await ask({ poll: at, now: now() });
+    const { polled } = await ask({ poll: at, now: now() }).catch((error: unknown) => {
+      if (!signal.aborted) status.fail(name, 'the thread that reads it has failed');
+      throw error;
+    });
     if (polled === undefined || signal.aborted) return false;
     await review();
     status.report(name, polled);
@@ -129,6 +139,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
       const isIdle = use.environments.length === 0 && (use.found.project.recordSources ?? []).length === 0;
       if (frame === undefined ? isIdle : identityOf(frame) === identityOf(use)) return;
       [frame, framed] = [frameOf(use, options), undefined];
+      status.list(frame.sources.map(({ name }) => name));
       following.abort();
       following = new AbortController();
       const { signal } = following;

@@ -15,13 +15,23 @@ export interface SourceAge {
 
 export interface Status {
   /** Replaces the list of sources. */
-  list(sources: ReadonlyMap<string, Polled>): void;
+  list(sources: readonly string[]): void;
+  /** Sets the state from the cache, unless the source was polled already. */
+  restore(source: string, cached: Polled | undefined): void;
+  fail(source: string, failure: string): void;
   report(source: string, polled: Polled): void;
   ages(): readonly SourceAge[];
 }
 
 /** The most log lines about ignored entries for one poll. */
 const MOST_LINES = 10;
+const UNREAD: Polled = {
+  readMs: undefined,
+  failure: undefined,
+  hasMore: false,
+  counts: { changes: 0, statements: 0, ignored: 0 },
+  ignored: [],
+};
 
 export function openStatus({ log, gauges, now }: { log: Log; gauges: Gauges; now: () => Date }): Status {
   let states = new Map<string, Polled>();
@@ -50,11 +60,16 @@ export function openStatus({ log, gauges, now }: { log: Log; gauges: Gauges; now
     ),
   );
 
-  return {
+  const status: Status = {
     ages,
     list: (sources) => {
-      states = new Map([...sources].map(([source, restored]) => [source, states.get(source) ?? restored]));
+      states = new Map(sources.map((source) => [source, states.get(source) ?? UNREAD]));
     },
+    restore: (source, cached) => {
+      if (cached !== undefined && states.get(source) === UNREAD) states.set(source, cached);
+    },
+    fail: (source, failure) =>
+      status.report(source, { ...(states.get(source) ?? UNREAD), failure, ignored: [] }),
     report: (source, polled) => {
       const before = states.get(source);
       if (before === undefined) return;
@@ -70,6 +85,7 @@ export function openStatus({ log, gauges, now }: { log: Log; gauges: Gauges; now
       polledOnce.add(source);
     },
   };
+  return status;
 }
 
 function changeOf(

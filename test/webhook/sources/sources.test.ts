@@ -52,7 +52,7 @@ describe('the status of a source', () => {
     const [gauges, lines]: [ReturnType<typeof openGauges>, LogEvent[]] = [openGauges(), []];
     let time = NOW;
     const status = openStatus({ gauges, log: (line) => lines.push(line), now: () => time });
-    status.list(new Map(['a', 'b'].map((name) => [name, { ...read, readMs: undefined }])));
+    status.list(['a', 'b']);
     const [grown, failed] = [
       { ...read, counts: { ...counts, changes: 2 } },
       { ...read, failure: 'no answer' },
