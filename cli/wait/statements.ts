@@ -16,6 +16,7 @@ import type { Found } from '../../project/project.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
 import type { Args } from '../args.ts';
 import { askServer, serverOf } from '../check/server/ask.ts';
+import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import { readToken } from '../inputs/tokens.ts';
 import type { Io } from '../io.ts';
@@ -39,6 +40,11 @@ const ANSWER_MS = 75_000;
 export async function ledgerSource(args: Args, reading: Reading, io: Io): Promise<Source> {
   const place = ledgerPlace(args, reading.found);
   const ledger = await openApplied(place);
+  // A pipeline often has a ledger of its own, in which no statement would ever arrive.
+  if (args.text('state') === undefined && place.url === undefined)
+    io.err(
+      `note: reading the ledger in ${oneLine(JSON.stringify(place.state))}; if the webhook has another, use --server\n`,
+    );
   try {
     const trust = ledgerTrust(args, reading.found, join(place.state, 'trust.json'));
     const look = async () => progressOf(await ledger.about(reading.change), trust, reading, io);
