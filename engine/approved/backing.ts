@@ -4,7 +4,7 @@ import type { Trust } from '../../attest/trust/index.ts';
 import type { Environment, Project } from '../context/project.ts';
 import { type Gathered, gather, type Signed, type StatementFile } from '../people/index.ts';
 import type { DecisionPredicate } from '../record/predicate.ts';
-import { idOfFile, restsOnRecord } from './behind.ts';
+import { hasUnnamed, idOfFile, restsOnRecord } from './behind.ts';
 import { peopleChecks } from './people.ts';
 import { isAnyRevoked, type Known, revokedAmong } from './revoked.ts';
 import type { Refusal } from './set.ts';
@@ -45,7 +45,9 @@ export function backingOf(decided: DecisionPredicate, frame: BackingFrame): Back
   const standing = revoked.length === 0 ? signed : read(left, time);
   const fault = faultOf(decided, standing, revoked);
   const ids = restsOnRecord(decided);
-  const isTakenBack = fault !== undefined && (revoked.length > 0 || isAnyRevoked(ids, known));
+  const hasLostException = hasUnnamed(decided) && exceptionsIn(standing) < exceptionsIn(signed);
+  const isTakenBack =
+    hasLostException || (fault !== undefined && (revoked.length > 0 || isAnyRevoked(ids, known)));
   const message =
     fault ??
     requesterFault(decided, frame.environment) ??
@@ -76,6 +78,8 @@ function faultOf(
     failed && `its ${failed.name} ${failed.name === 'break-glass' ? 'does' : 'do'} not hold: ${failed.detail}`
   );
 }
+
+const exceptionsIn = ({ standing }: Gathered): number => standing.waivers.length + standing.breakGlass.length;
 
 function revokedText([first]: readonly Signed[]): string {
   return first === undefined

@@ -31,6 +31,8 @@ interface Claim {
   readonly waiver: unknown;
   /** The environment and incident of a break-glass. */
   readonly incident: string | undefined;
+  /** Unix time in milliseconds. NaN for a statement without a time, such as a waiver. */
+  readonly time: number;
 }
 
 /** A server selects from the same files for each of its bundles. */
@@ -42,6 +44,7 @@ function claimOf(bytes: Uint8Array): Claim | undefined {
   const { kind, predicate, environment, subject } = claimed ?? {};
   const claim = claimed && {
     id: statementId(claimed.payload),
+    time: Date.parse(String(at(predicate, 'time'))),
     waiver: kind === 'approval' && at(predicate, 'role') === 'waiver' ? subject : undefined,
     incident: kind === 'break-glass' ? JSON.stringify([environment, at(predicate, 'incident')]) : undefined,
   };
@@ -68,4 +71,26 @@ export function statementsBehind<File extends { readonly bytes: Uint8Array }>(
       ({ id, waiver, incident = '' }) => ids.has(id) || ids.has(String(waiver)) || incidents.has(incident),
     )
     .map(({ file }) => file);
+}
+
+/** Whether a record only counts some of the findings that a waiver or a break-glass may have let through. */
+export const hasUnnamed = ({ omittedFindings, basis }: DecisionPredicate): boolean =>
+  basis !== 'policy' && omittedFindings !== undefined;
+
+/**
+ * The statements behind a record, from its bundle and from all known ones. A later signature is left out unless the record names it:
+ * a second approval of a waiver would otherwise replace the one that the check has seen.
+ */
+export function behindRecord<File extends { readonly bytes: Uint8Array }>(
+  decided: DecisionPredicate,
+  { bundled, known }: { readonly bundled: readonly File[]; readonly known: readonly File[] },
+): readonly File[] {
+  const named = restsOnRecord(decided);
+  const ids = hasUnnamed(decided)
+    ? new Set([...named, ...bundled.flatMap((file) => idOfFile(file) ?? [])])
+    : named;
+  return statementsBehind(ids, [...known, ...bundled]).filter(({ bytes }) => {
+    const { id = '', time = 0 } = claimOf(bytes) ?? {};
+    return named.has(id) || !(time > Date.parse(decided.time));
+  });
 }

@@ -71,7 +71,7 @@ export function approvedSet(
   const startRefusal = startRefusalOf(content, decided, frame) ?? backing.startRefusal;
   const revoked = recordRevoked(decided, claimed.digest, frame.known) ?? backing.revoked;
   // The signer of a record must not be able to make an approval last longer than its approver wanted.
-  const startBy = Math.min(Date.parse(decided.startBy ?? time), backing.endsAt);
+  const startBy = Math.min(Date.parse(decided.startBy ?? '') || Date.parse(time), backing.endsAt);
   return {
     ...{ id, time, digest: content.digest, record: claimed.digest, environment: frame.environment.name },
     startBy: new Date(startBy).toISOString(),
@@ -93,7 +93,7 @@ function startRefusalOf(
   frame: SetFrame,
 ): Refusal | undefined {
   const { project, environment, policies, trust, known, now } = frame;
-  if (decided.startBy === undefined)
+  if (Number.isNaN(Date.parse(decided.startBy ?? '')))
     return { message: 'it does not say by when it must be applied', remedy: CHECK_AGAIN };
   if (policies === undefined)
     return { message: 'the policies in force are not loaded, so they cannot be compared with its own' };

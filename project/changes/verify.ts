@@ -2,14 +2,13 @@
 // Verifies a change bundle against a Project, without a network. A server repeats this at each poll, so the results that depend only on
 // the files and the Project are kept for as long as the caller keeps those.
 import type { Trust } from '../../attest/trust/index.ts';
+import { behindRecord } from '../../engine/approved/behind.ts';
 import { contentOf, noBundle, RECORD_FILE } from '../../engine/approved/files.ts';
 import {
   type ApprovedSet,
   type ChangeFiles,
   claimedRecord,
   type Refusal,
-  restsOnRecord,
-  statementsBehind,
 } from '../../engine/approved/index.ts';
 import { decisionRefusal, earlyRefusal, isRefusal, provedDecision } from '../../engine/approved/record.ts';
 import { type Known, undeliveredIn } from '../../engine/approved/revoked.ts';
@@ -66,8 +65,8 @@ export async function verifyChange(
   const refusal =
     unscopedRefusal(decided) ?? decisionRefusal(decided, content, cluster) ?? earlyRefusal(decided, now);
   if (refusal !== undefined) return refusedSet(change, environment.name, refusal);
-  const own = content.statements.map((file) => ({ ...file, isOwn: false }));
-  const named = statementsBehind(restsOnRecord(decided), [...question.statements, ...own]);
+  const bundled = content.statements.map((file) => ({ ...file, isOwn: false }));
+  const named = behindRecord(decided, { bundled, known: question.statements });
   const behind = await Promise.all(named.map((file) => provedFile({ ...file, isOwn: false }, project, now)));
   const known = await knownIn(environment, trust, question);
   const policies = question.policies.get(environment.name);

@@ -59,7 +59,7 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'cluster-delivery',
-    command: npm('test:cluster', '--', 'actors', 'wait'),
+    command: npm('test:cluster', '--', 'actors', 'adopt', 'wait'),
     about: [
       ...CLUSTER,
       'engine/actor',
@@ -67,6 +67,9 @@ export const SUITES: readonly Suite[] = [
       'engine/delivery',
       'cli/audit',
       'docs/actors.md',
+      'engine/approved',
+      'cli/adopt',
+      'docs/changes.md',
       'engine/gitops',
       'cli/wait',
       'docs/wait.md',

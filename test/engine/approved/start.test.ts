@@ -367,6 +367,36 @@ describe('a record that rests on a waiver', () => {
     expect([faultsIn(set), set?.startBy]).toEqual([{}, iso(4)]);
   });
 
+  it('is not disturbed by a later approval of the waiver', async () => {
+    const { files, waiver } = await waived('bob');
+    const predicate = {
+      environment: 'production',
+      role: 'waiver',
+      projectDigest: { sha256: shop.project.digest },
+      time: iso(1),
+      expires: iso(9),
+    };
+    expect(
+      await faultsOf(
+        files,
+        knowing(await signedBy('carol', 'approval', { name: 'waiver', digest: waiver.id }, predicate)),
+      ),
+    ).toEqual({});
+  });
+
+  it('is revoked with a waiver of its bundle if it only counts the waived findings', async () => {
+    const { waiver, approval } = await waived('bob');
+    const omittedFindings = [{ rule: 'pod.privileged', result: 'skip', count: 400 }];
+    const { files } = await shop.bundle(OBJECTS, {
+      statements: [waiver, approval],
+      edit: (one) => ({ ...one, basis: 'waiver', omittedFindings }),
+    });
+    expect(await faultsOf(files)).toEqual({});
+    expect(await faultsOf(files, knowing(await revocation('waiver', waiver)))).toEqual({
+      revoked: 'the waiver of alice that it rests on was revoked',
+    });
+  });
+
   it('cannot start if only the requester approved the waiver', async () => {
     expect(await faultsOf((await waived('alice')).files)).toEqual({
       start: expect.stringMatching(/^its waivers do not hold: .*nobody except alice/),

@@ -106,6 +106,16 @@ describe('a warning', () => {
     ]);
   });
 
+  it('names templates that depend on the revision, but not the notes', async () => {
+    const files = {
+      ...chartOf(`# {{ .Release.Revision }}\n${POD}`),
+      'templates/NOTES.txt': '{{ .Release.Revision }}',
+    };
+    expect((await chart(files)).warnings).toEqual([
+      'templates/a.yaml depends on the revision of the release: it was rendered as revision 1, and an upgrade may differ',
+    ]);
+  });
+
   const beside = (name: string): string =>
     `${name} is not part of the rendered output, so it was not checked`;
 
