@@ -272,6 +272,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report sample': 'env from to count seed changes trust state project ledger out key',
   'report vsa': 'trust project env cluster key state ledger out',
   'verify change': 'project env cluster at approvals no-policies format',
+  wait: 'env project cluster timeout grace format server trust flux argo-cd',
   adopt: 'env project out namespaces without kubeconfig context cluster',
   'verify report': 'trust unsigned',
   'verify delivery': 'trust project env at format',
