@@ -156,11 +156,23 @@ function pinsOf(text: string, args: Args): ProjectPins {
     );
   return {
     reference,
-    trust: keys.length === 0 ? undefined : signersTrust(keys),
+    trust: keys.length === 0 ? undefined : trustOf(keys),
     name: args.text('project-name') ?? releaseNameOf(reference),
     least: Number(least),
     allowed: args.list('allow-bundle'),
   };
+}
+
+function trustOf(keys: readonly string[]): ProjectPins['trust'] {
+  try {
+    return signersTrust(keys);
+  } catch (error) {
+    if (!(error instanceof AttestError)) throw error;
+    throw new UsageError(
+      'each --project-key must be another public key (ECDSA P-256)',
+      'countersign publish countersign.yaml prints the value',
+    );
+  }
 }
 
 function pemOf(key: string): string {

@@ -15,6 +15,8 @@ export const recordSourceFaults = ({
   });
 
 function faultOf(source: RecordSource): string | undefined {
+  if (['oci', 'folder', 'ledger'].filter((key) => key in source).length !== 1)
+    return 'a record source must have exactly one of "oci", "folder" and "ledger"';
   if ('oci' in source)
     return /^(?:oci:\/\/)?[^/@\s]+(?:\/[a-z0-9._-]+)+$/.test(source.oci)
       ? undefined

@@ -59,7 +59,7 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'cluster-delivery',
-    command: npm('test:cluster', '--', 'actors', 'adopt', 'wait'),
+    command: npm('test:cluster', '--', 'actors', 'adopt', 'sources', 'wait'),
     about: [
       ...CLUSTER,
       'engine/actor',
@@ -70,6 +70,11 @@ export const SUITES: readonly Suite[] = [
       'engine/approved',
       'cli/adopt',
       'docs/changes.md',
+      'attest/oci',
+      'project/changes',
+      'project/released',
+      'cli/publish',
+      'docs/publish.md',
       'engine/gitops',
       'cli/wait',
       'docs/wait.md',

@@ -3,13 +3,16 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
 import { BUNDLE_LAYER, parseOciReference, pushArtefact } from '../../../attest/oci/index.ts';
+import { parseVerb } from '../../../cli/args.ts';
+import { openReleased } from '../../../cli/serve/released.ts';
+import { serve } from '../../../cli/serve/serve.ts';
 import { pushProject, releaseNameOf } from '../../../project/released/artefact.ts';
 import { followProject } from '../../../project/released/follow.ts';
 import { type ProjectPins, signersTrust } from '../../../project/released/pins.ts';
 import { startRegistry } from '../../attest/oci/registry.ts';
 import { later, NOW, pairOf } from '../../engine/approved/approved.ts';
 import { scratch } from '../../webhook/sources/world.ts';
-import { countersign } from '../world.ts';
+import { countersign, worldOf } from '../world.ts';
 
 const registry = await startRegistry();
 const { directory, remove } = scratch();
@@ -153,6 +156,37 @@ describe('a published Project', () => {
     expect((await follow('f', { reference, trust: undefined }).newest()).pulled.digest).toBe(
       reference.digest,
     );
+  });
+
+  it('that cannot be loaded leaves the last good one in use, at a refresh and at a start', async () => {
+    const flags = ['--project', at('h'), '--plain-http', '--state', join(directory, 'served')];
+    const args = parseVerb(serve, [...flags, '--project-key', pairOf('platform').publicKeyPem]);
+    let inUse = '';
+    const start = async () => {
+      const released = await openReleased(args, worldOf(), () => undefined);
+      const run = async (): Promise<void> => {
+        const data = readFileSync(join(dirname(released?.file() ?? ''), 'teams.yaml'), 'utf8');
+        if (data === 'broken') throw new Error(data);
+        inUse = data;
+      };
+      return released?.serve(async () => {
+        const notReady = await run().then(
+          () => [],
+          () => ['no policies'],
+        );
+        const refresh = { intervalMs: 1, run, hasGood: () => true };
+        return { notReady: () => notReady, refresh, reread: run, refreshRoots: run };
+      });
+    };
+    const release = (version: number, data: string) => put('shop/teams.yaml', data) && publish('h', version);
+    await release(1, 'first');
+    const policies = await start();
+    await release(2, 'second');
+    await policies?.refresh?.run();
+    await release(3, 'broken');
+    await expect(policies?.refresh?.run()).rejects.toThrow('broken');
+    inUse = '';
+    expect([(await start())?.notReady(), inUse]).toEqual([[], 'second']);
   });
 
   it('never holds a private key', async () => {

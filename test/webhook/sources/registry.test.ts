@@ -98,6 +98,10 @@ describe('the address of a source', () => {
       { oci: 'oci://registry.example/changes:v1' },
       '"oci" must be a repository without a tag, such as oci://registry.example/shop/changes',
     ],
+    [
+      { ledger: 'own', folder: 'changes' },
+      'a record source must have exactly one of "oci", "folder" and "ledger"',
+    ],
     [{ ledger: 'postgres://u@db:5432/ledger' }, undefined],
     [{ oci: 'registry.example:5000/shop/changes' }, undefined],
   ])('%j has the fault %s', (source, message) => {
