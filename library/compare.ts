@@ -83,7 +83,7 @@ function byId(documents: readonly Document[]): ReadonlyMap<string, Document> {
 
 function definitionsIn(documents: readonly Document[]): Definitions {
   const all = documents.filter(isDefinition).flatMap(({ value }) => definitionOf(value) ?? []);
-  return (group, kind) => all.find((one) => one.group === group && one.kind === kind);
+  return { of: (group, kind) => all.find((one) => one.group === group && one.kind === kind) };
 }
 
 export async function compareManifests(options: CompareOptions): Promise<Comparison> {

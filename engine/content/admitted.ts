@@ -31,7 +31,7 @@ export async function asAdmitted(
   const parsed: Members = Object(parseExact(json));
   const object = kindNameOf(parsed) === 'Secret' ? withData(parsed) : parsed;
   const [apiVersion = '', kind = ''] = [textAt(object, 'apiVersion'), textAt(object, 'kind')];
-  const schema = definitions(groupOf(apiVersion), kind)?.schemas.get(versionOf(apiVersion));
+  const schema = definitions.of(groupOf(apiVersion), kind)?.schemas.get(versionOf(apiVersion));
   const defaulted = schema
     ? withDefaults(pruned(object, schema), schema)
     : await defaultedOf(object, toolchain);

@@ -78,7 +78,7 @@ function formsOf(
     const approved = inVersion(defaulted, apiVersion);
     return [approved && { approved, shape }];
   }
-  const known = [request.definitions?.(groupOf(apiVersion), kind), expected.definition].filter(
+  const known = [request.definitions?.of(groupOf(apiVersion), kind), expected.definition].filter(
     (one) => one !== undefined,
   );
   if (known.length > 0) return known.map((definition) => customForm(defaulted, definition, apiVersion));
@@ -105,7 +105,7 @@ function customForm(
 }
 
 function compareWith({ approved, shape }: Form, expected: Expected, request: ContentRequest): Comparison {
-  const { old, mutations } = request;
+  const { old, mutations, definitions } = request;
   const object = exactValueOf(request.given);
   const stored = old === undefined ? NOT_STORED : exactValueOf(old);
   const isSecret = kindNameOf(object) === 'Secret';
@@ -117,7 +117,7 @@ function compareWith({ approved, shape }: Form, expected: Expected, request: Con
         (isSecret && isSecretValue(gap)) ||
         isFree(gap, object) ||
         isAllowed(gap, object, mutations) ||
-        isAssigned(gap, object, old === undefined) ||
+        isAssigned(gap, { object, isNew: old === undefined, definitions }) ||
         isUnusedDefault(gap, expected) ||
         isNeutral(gap, object) ||
         (isSameVersion && isDropped(gap, expected.minor)) ||

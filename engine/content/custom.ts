@@ -13,8 +13,13 @@ export interface Definition {
   readonly isConverted: boolean;
 }
 
-/** Finds the definition of a custom kind. The result must be the same object for as long as the definition is unchanged. */
-export type Definitions = (group: string, kind: string) => Definition | undefined;
+/** What a cluster defines for its objects. */
+export interface Definitions {
+  /** Finds the definition of a custom kind. The result must be the same object for as long as the definition is unchanged. */
+  of(group: string, kind: string): Definition | undefined;
+  /** Whether the cluster marks a class as its default. */
+  isDefaultClass?(kind: 'StorageClass' | 'IngressClass', name: string): boolean;
+}
 
 const EMBEDDED = 'x-kubernetes-embedded-resource';
 const PRESERVING = 'x-kubernetes-preserve-unknown-fields';

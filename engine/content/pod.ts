@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the API server adds to a new pod.
 import { at, listAt, textAt, textsAt } from '../../attest/members.ts';
+import { quantityAmount } from '../schema/quantity.ts';
 import { isSameJson, type Steps, valueAt } from './gap.ts';
 
 const TOKEN_NAME = /^kube-api-access-[a-z0-9]{5}$/;
@@ -65,4 +66,26 @@ export function isFromAnnotation(pod: unknown, steps: Steps, annotations: unknow
     return isSameJson(profile, { type: 'Localhost', localhostProfile: named.slice('localhost/'.length) });
   if (named === 'unconfined') return isSameJson(profile, { type: 'Unconfined' });
   return named === 'runtime/default' && isSameJson(profile, { type: 'RuntimeDefault' });
+}
+
+/** The API server rounds resources to thousandths. */
+const thousandthsOf = (quantity: unknown): number =>
+  Math.round(Number(quantityAmount(String(quantity ?? 0))) * 1000);
+
+/** Whether a request of a whole pod is its limit, or what its containers request together. */
+export function isPodRequest(request: unknown, resource: string, pod: unknown): boolean {
+  const requestOf = (container: unknown): number =>
+    thousandthsOf(at(container, 'resources', 'requests', resource));
+  let [sidecars, peak] = [0, 0];
+  for (const container of listAt(pod, 'spec', 'initContainers')) {
+    peak = Math.max(peak, sidecars + requestOf(container));
+    if (at(container, 'restartPolicy') === 'Always') sidecars += requestOf(container);
+  }
+  const running = listAt(pod, 'spec', 'containers').reduce(
+    (sum: number, one) => sum + requestOf(one),
+    sidecars,
+  );
+  const limit = at(pod, 'spec', 'resources', 'limits', resource);
+  const amounts = [Math.max(peak, running), ...(limit === undefined ? [] : [thousandthsOf(limit)])];
+  return amounts.includes(thousandthsOf(request));
 }

@@ -10,20 +10,25 @@ import { admitted, approved } from '../engine/content/objects.ts';
 const WARM_UP = 1000;
 const RUNS = 5000;
 
-const read = (name: string): string => readFileSync(resolve(import.meta.dirname, '../webhook/samples', name), 'utf8');
+const read = (name: string): string =>
+  readFileSync(resolve(import.meta.dirname, '../webhook/samples', name), 'utf8');
 const manifests = parseAllDocuments(read('applied.yaml')).map((one) => one.toJS());
 const mutations = [marksOf(['flux'])];
 const images = new Set<string>();
 
 const started = performance.now();
 const expected = await approved(manifests);
-console.log(`defaults of ${manifests.length} objects, with the start of the thread: ${Math.round(performance.now() - started)} ms`);
+console.log(
+  `defaults of ${manifests.length} objects, with the start of the thread: ${Math.round(performance.now() - started)} ms`,
+);
 
 for (const line of read('reviews.jsonl').trim().split('\n')) {
   const { operation, object, oldObject, name, dryRun } = JSON.parse(line).request;
-  const one = expected[manifests.findIndex(({ kind, metadata }) => kind === object.kind && metadata.name === name)];
+  const one =
+    expected[manifests.findIndex(({ kind, metadata }) => kind === object.kind && metadata.name === name)];
   if (one === undefined || dryRun) continue;
   const [given, old] = [admitted(object), oldObject ? admitted(oldObject) : undefined];
+  const cpu = process.cpuUsage();
   const times = Array.from({ length: WARM_UP + RUNS }, () => {
     const before = performance.now();
     if (old !== undefined) changesOf(old, given, mutations);
@@ -31,7 +36,11 @@ for (const line of read('reviews.jsonl').trim().split('\n')) {
     foreignImages(given.value, images, mutations);
     return performance.now() - before;
   });
-  const sorted = times.slice(WARM_UP).sort((a, b) => a - b);
-  const at = (share: number): string | undefined => sorted[Math.floor(RUNS * share)]?.toFixed(3);
-  console.log(`${operation} ${object.kind}, ${given.json.length} bytes: median ${at(0.5)} ms, p99 ${at(0.99)} ms`);
+  const { user, system } = process.cpuUsage(cpu);
+  const median = times
+    .slice(WARM_UP)
+    .sort((a, b) => a - b)
+    [RUNS / 2]?.toFixed(3);
+  const mean = ((user + system) / 1000 / times.length).toFixed(3);
+  console.log(`${operation} ${object.kind}, ${given.json.length} bytes: median ${median} ms, CPU ${mean} ms`);
 }

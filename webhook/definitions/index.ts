@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows the CustomResourceDefinitions of the cluster, whose defaults and list keys the comparison of content needs.
+// Follows what the comparison of content needs from the cluster: its CustomResourceDefinitions, and its default classes.
 import { at, textAt } from '../../attest/members.ts';
 import { type Definition, type Definitions, definitionOf } from '../../engine/content/index.ts';
 import { type ClusterApi, openWatch } from '../cluster/index.ts';
@@ -24,6 +24,12 @@ export interface WatchedDefinitions {
   close(): Promise<void>;
 }
 
+const DEFAULT_MARKS = [
+  'storageclass.kubernetes.io/is-default-class',
+  'storageclass.beta.kubernetes.io/is-default-class',
+  'ingressclass.kubernetes.io/is-default-class',
+];
+
 interface Kept {
   /** Changes only with the `spec`. */
   readonly generation: string;
@@ -44,7 +50,10 @@ function keep(object: unknown, before: Kept | undefined): Kept | undefined {
   return { generation, definition, names: { group: definition.group, kind: definition.kind, plural, scope } };
 }
 
-/** Starts to watch the definitions. It requires the rights to list and watch them. A failure is logged and retried. */
+const isMarkedDefault = (object: unknown): true | undefined =>
+  DEFAULT_MARKS.some((mark) => at(object, 'metadata', 'annotations', mark) === 'true') || undefined;
+
+/** Starts to watch the definitions and the classes. It requires the rights to list and watch them. A failure is logged and retried. */
 export function openDefinitions(api: ClusterApi, log: Log): WatchedDefinitions {
   let byKind: ReadonlyMap<string, Definition> | undefined;
   const watch = openWatch(api, {
@@ -55,17 +64,27 @@ export function openDefinitions(api: ClusterApi, log: Log): WatchedDefinitions {
     },
     log,
   });
+  const defaultsAt = (path: string) =>
+    openWatch(api, { path, onlyMetadata: true, keep: isMarkedDefault, log });
+  const classes = {
+    StorageClass: defaultsAt('/apis/storage.k8s.io/v1/storageclasses'),
+    IngressClass: defaultsAt('/apis/networking.k8s.io/v1/ingressclasses'),
+  };
+  const watches = [watch, ...Object.values(classes)];
   const kept = (): readonly Kept[] => [...watch.objects().values()];
   return {
-    definitions: (group, kind) => {
-      byKind ??= new Map(
-        kept().map(({ definition }) => [`${definition.group}/${definition.kind}`, definition]),
-      );
-      return byKind.get(`${group}/${kind}`);
+    definitions: {
+      of: (group, kind) => {
+        byKind ??= new Map(
+          kept().map(({ definition }) => [`${definition.group}/${definition.kind}`, definition]),
+        );
+        return byKind.get(`${group}/${kind}`);
+      },
+      isDefaultClass: (kind, name) => classes[kind].objects().has(name),
     },
     all: () => kept().map(({ names }) => names),
     ageMs: watch.ageMs,
-    ready: watch.tried,
-    close: () => watch.stop(),
+    ready: Promise.all(watches.map(({ tried }) => tried)),
+    close: async () => void (await Promise.all(watches.map((one) => one.stop()))),
   };
 }

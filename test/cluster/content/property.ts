@@ -13,13 +13,19 @@ import type { Send } from './send.ts';
 export const SETS = 50;
 
 /** The server keeps the family of a suffix. */
-const SAME_AMOUNT: Readonly<Record<string, string>> = { '500e-3': '500m', 1073741824: '1Gi', 1610612736: '1536Mi' };
-const BY_CHANCE = /^\w+\/(?:status|metadata\/(?:uid|creationTimestamp|managedFields))$|\/(?:clusterIPs|nodePort)$|controller-uid$/;
+const SAME_AMOUNT: Readonly<Record<string, string>> = {
+  '500e-3': '500m',
+  1073741824: '1Gi',
+  1610612736: '1536Mi',
+};
+const BY_CHANCE =
+  /^\w+\/(?:status|metadata\/(?:uid|creationTimestamp|managedFields))$|\/(?:clusterIPs|nodePort)$|controller-uid$/;
 
 /** An object of the API server without the values that differ between two equal requests. */
 function comparable(value: unknown, place: string): unknown {
   if (QUANTITY.test(place)) return SAME_AMOUNT[String(value)] ?? value;
-  if (typeof value === 'string') return value.replace(/^(?:kube-api-access-\w+|10\.\d+\.0\.\d+)$/, 'assigned');
+  if (typeof value === 'string')
+    return value.replace(/^(?:kube-api-access-\w+|10\.\d+\.0\.\d+)$/, 'assigned');
   if (Array.isArray(value)) {
     const items = value.map((item, index) => exactText(comparable(item, `${place}/${index}`)));
     return UNORDERED.test(place) ? items.sort() : items;
@@ -47,7 +53,13 @@ export async function releaseSets({ office, logged }: Scene): Promise<readonly G
     const dice = diceOf(`cluster ${seed}`);
     const objects = setOf(dice, `set-${seed}`);
     const file = join(office.folder, 'work', `set-${seed}.yaml`);
-    writeFileSync(file, textOf(objects.map((one) => respelled(one, dice)), dice));
+    writeFileSync(
+      file,
+      textOf(
+        objects.map((one) => respelled(one, dice)),
+        dice,
+      ),
+    );
     const { bundle, record } = await office.approve([file]);
     await office.must('publish', bundle);
     sets.push({ dice, objects });
@@ -69,7 +81,8 @@ export async function tryObject(send: Send, object: object, dice: Dice): Promise
     if (other === undefined) continue;
     if (other === meaning) wrong.push(`${name}: ${change.pointer} is no change for the API server`);
     const { message } = await send(variant, { namespace: 'shop' });
-    if (!/delivery\.(?:content|secret)/.test(message)) wrong.push(`${name} with ${change.pointer}: ${message || 'allowed'}`);
+    if (!/delivery\.(?:content|secret)/.test(message))
+      wrong.push(`${name} with ${change.pointer}: ${message || 'allowed'}`);
     isTried = true;
     break;
   }

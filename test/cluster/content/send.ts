@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sends an object with exact 64-bit integers, by a create or by server-side apply.
 import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:https';
+import type { IncomingMessage } from 'node:http';
+import { request } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { textAt } from '../../../attest/members.ts';
 import { exactText, parseExact } from '../../../engine/record/canonical.ts';
@@ -15,7 +16,10 @@ export interface Sending {
 }
 
 /** `message` is empty if the API server accepted the object. */
-export type Send = (object: unknown, how: Sending) => Promise<{ readonly body: unknown; readonly message: string }>;
+export type Send = (
+  object: unknown,
+  how: Sending,
+) => Promise<{ readonly body: unknown; readonly message: string }>;
 
 export const senderOf =
   ({ url, ca, token }: Access, resources: Resources): Send =>

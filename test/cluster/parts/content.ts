@@ -28,15 +28,34 @@ async function defaultClass(scene: Scene, send: Send, tally: Tally): Promise<voi
   const answerTo = async (edits: Record<string, unknown>, isApply = false): Promise<string> =>
     (await send(edited(CLAIM, edits), { namespace: 'shop', isDryRun: true, isApply })).message;
   await tally.check('a claim may get the default StorageClass from the server', async () => {
-    expectSame('the denials', [await answerTo({}), await answerTo({}, true)], ['', '']);
+    const answers = [
+      await answerTo({}),
+      await answerTo({}, true),
+      await answerTo({ '/spec/storageClassName': null }, true),
+    ];
+    expectSame('the denials', answers, ['', '', '']);
   });
-  await tally.check('a client cannot choose a class, whatever managed fields it sends', async () => {
-    const own = { manager: 'test', operation: 'Update', apiVersion: 'v1', fieldsType: 'FieldsV1', fieldsV1: { 'f:spec': {} } };
+  await tally.check('a client cannot choose another class, whatever managed fields it sends', async () => {
+    const own = {
+      manager: 'test',
+      operation: 'Update',
+      apiVersion: 'v1',
+      fieldsType: 'FieldsV1',
+      fieldsV1: { 'f:spec': {} },
+    };
     const chosen = { '/spec/storageClassName': 'fast' };
     const answers = [await answerTo(chosen, true)];
-    for (const sent of [undefined, [], [{}], [own], [{ ...own, apiVersion: 'v9' }], [{ ...own, fieldsV1: {} }]])
+    for (const sent of [
+      undefined,
+      [],
+      [{}],
+      [own],
+      [{ ...own, apiVersion: 'v9' }],
+      [{ ...own, fieldsV1: {} }],
+    ])
       answers.push(await answerTo({ ...chosen, '/metadata/managedFields': sent }));
-    for (const answer of answers) expectParts('the denial', answer, ['delivery.content', '/spec/storageClassName']);
+    for (const answer of answers)
+      expectParts('the denial', answer, ['delivery.content', '/spec/storageClassName']);
   });
 }
 
@@ -46,36 +65,57 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   const recorder = await startRecorder(admin, join(directory, 'recorder'));
   const { table, untried, denied } = await survey(admin, recorder);
   await recorder.stop();
-  await tally.check('the samples cover every kind that the API server stores', async () => void expectSame('kinds', untried, []));
-  await tally.check('the table of assigned fields is what `npm run assigned` writes', async () => void expectSame('the table', table, committed));
-  await tally.check('each sample equals what the webhook gets for it', async () => void expectSame('denied', denied, []));
+  await tally.check(
+    'the samples cover every kind that the API server stores',
+    async () => void expectSame('kinds', untried, []),
+  );
+  await tally.check(
+    'the table of assigned fields is what `npm run assigned` writes',
+    async () => void expectSame('the table', table, committed),
+  );
+  await tally.check(
+    'each sample equals what the webhook gets for it',
+    async () => void expectSame('denied', denied, []),
+  );
 
   await must(admin, 'POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', WIDGETS);
   for (const name of ['shop', 'twin']) {
     await must(admin, 'POST', '/api/v1/namespaces', { metadata: { name } });
     for (const account of ['default', 'web'])
-      await must(admin, 'POST', `/api/v1/namespaces/${name}/serviceaccounts`, { metadata: { name: account } });
+      await must(admin, 'POST', `/api/v1/namespaces/${name}/serviceaccounts`, {
+        metadata: { name: account },
+      });
   }
   const policy = join(directory, 'policy.rego');
   writeFileSync(policy, 'package main\n\ndeny contains "no nodes" if input.kind == "Node"\n');
   const scene = await startScene(admin, directory, {
-    project: { policies: [{ path: '../policy.rego' }], customKinds: [{ group: 'example.com', kind: 'Widget', scope: 'Namespaced' }] },
+    project: {
+      policies: [{ path: '../policy.rego' }],
+      customKinds: [{ group: 'example.com', kind: 'Widget', scope: 'Namespaced' }],
+    },
     environment: { packs: [] },
   });
   const sets = await releaseSets(scene);
   const send = senderOf(admin, await discover(admin));
   const isGuarded = async (): Promise<true | undefined> => {
     const probe = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'probe' } };
-    return (await send(probe, { namespace: 'shop', isDryRun: true })).message.includes('delivery.candidates') || undefined;
+    return (
+      (await send(probe, { namespace: 'shop', isDryRun: true })).message.includes('delivery.candidates') ||
+      undefined
+    );
   };
   await waitFor('the API server asks the webhook about the custom kind', isGuarded, PATIENCE);
   await defaultClass(scene, send, tally);
-  await tally.check(`in ${SETS} generated sets, a single change is denied and another spelling is allowed`, async () => {
-    const wrong: string[] = [];
-    for (const { objects, dice } of sets) for (const object of objects) wrong.push(...(await tryObject(send, object, dice)));
-    if (wrong.length > 0) throw new Error(wrong.join('\n'));
-    return `${sets.flatMap(({ objects }) => objects).length} objects`;
-  });
+  await tally.check(
+    `in ${SETS} generated sets, a single change is denied and another spelling is allowed`,
+    async () => {
+      const wrong: string[] = [];
+      for (const { objects, dice } of sets)
+        for (const object of objects) wrong.push(...(await tryObject(send, object, dice)));
+      if (wrong.length > 0) throw new Error(wrong.join('\n'));
+      return `${sets.flatMap(({ objects }) => objects).length} objects`;
+    },
+  );
   await scene.stop();
   await Promise.all([plane.apiServer.stop('SIGKILL'), plane.etcd.stop('SIGKILL')]);
 }

@@ -37,12 +37,16 @@ async function compared(manifest: unknown, edits: Edits, how: Case = {}): Promis
   const [expected] = await approved([manifest, ...(how.beside ? [how.beside] : [])], how.kubernetes);
   if (expected === undefined) throw new Error('no approved object');
   const definition = definitionOf(how.definition);
-  const base = how.given ?? (await asAdmitted(admitted(manifest).json, TOOLCHAIN, () => undefined)).value;
+  const base =
+    how.given ?? (await asAdmitted(admitted(manifest).json, TOOLCHAIN, { of: () => undefined })).value;
   return compareContent(expected, {
     given: admitted(edited(base, edits)),
     old: how.old && admitted(edited(base, how.old)),
     mutations: [how.mutations ?? {}],
-    definitions: () => definition,
+    definitions: {
+      of: () => definition,
+      isDefaultClass: (kind, name) => `${kind} ${name}` === 'StorageClass usual',
+    },
   });
 }
 
@@ -311,6 +315,21 @@ describe('an assigned field', () => {
     ]);
   });
 
+  it('may be the class that the cluster marks as its default, whoever sent it', async () => {
+    const ingress = object('networking.k8s.io/v1', 'Ingress', { spec: {} });
+    expect(await pathsOf(CLAIM, { '/spec/storageClassName': 'usual' })).toEqual([]);
+    expect(await pathsOf(ingress, { '/spec/ingressClassName': 'usual' })).toEqual(['/spec/ingressClassName']);
+  });
+
+  it("may be the pod's limit or the sum of its containers as the request of a pod", async () => {
+    const pod = edited(POD, {
+      '/spec/resources/limits/cpu': '4',
+      '/spec/containers/1/resources/requests/cpu': '100m',
+    });
+    const results = ['4', '600m', '700m'].map((cpu) => pathsOf(pod, { '/spec/resources/requests/cpu': cpu }));
+    expect(await Promise.all(results)).toEqual([[], [], ['/spec/resources/requests/cpu']]);
+  });
+
   it('is not proved by the managed fields of an update', async () => {
     expect(await pathsOf(CLAIM, { ...CLASS, ...owning({}) }, { old: {} })).toEqual([
       '/spec/storageClassName',
@@ -432,7 +451,7 @@ describe('a mutation', () => {
   });
 
   it('for an index does not open another element that is moved there', async () => {
-    const { value } = await asAdmitted(admitted(DEPLOYMENT).json, TOOLCHAIN, () => undefined);
+    const { value } = await asAdmitted(admitted(DEPLOYMENT).json, TOOLCHAIN, { of: () => undefined });
     const containers = at(value, 'spec', 'template', 'spec', 'containers');
     const edits = {
       [`${IN_POD}/containers`]: Array.isArray(containers) && containers.toReversed(),
