@@ -24,7 +24,7 @@ interface Assigning {
   readonly object: unknown;
   /** Whether the request creates the object. */
   readonly isNew: boolean;
-  readonly definitions: Definitions | undefined;
+  readonly definitions?: Definitions | undefined;
 }
 
 /** A value that only the given object has. */

@@ -55,7 +55,7 @@ function isFromServer(stored: Members, steps: Steps, given: unknown): boolean {
     isField: true,
     isRepeated: false,
   };
-  return isAssigned(gap, stored, true) && isAddedByAdmission(stored, steps);
+  return isAssigned(gap, { object: stored, isNew: true }) && isAddedByAdmission(stored, steps);
 }
 
 /** The fields that a scheduler, a controller or an autoscaler fills in after the object was applied. */
