@@ -59,7 +59,7 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'cluster-delivery',
-    command: npm('test:cluster', '--', 'actors', 'adopt', 'sources', 'wait'),
+    command: npm('test:cluster', '--', 'actors', 'content', 'adopt', 'sources', 'wait'),
     about: [
       ...CLUSTER,
       'engine/actor',
@@ -165,7 +165,7 @@ export const SUITES: readonly Suite[] = [
   {
     name: 'all cases of which the tests take a sample',
     command: npm('test:cases'),
-    about: ['attest', 'engine', 'test/attest', 'test/engine', 'test/cases.ts'],
+    about: ['attest', 'engine', 'library', 'test/attest', 'test/engine', 'test/cases.ts'],
     minutes: 5,
   },
   {
