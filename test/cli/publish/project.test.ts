@@ -160,7 +160,7 @@ describe('a published Project', () => {
 
   it('that cannot be loaded leaves the last good one in use, at a refresh and at a start', async () => {
     const flags = ['--project', at('h'), '--plain-http', '--state', join(directory, 'served')];
-    const args = parseVerb(serve, [...flags, '--project-key', pairOf('platform').publicKeyPem]);
+    const args = parseVerb(serve, [...flags, `--project-key=${pairOf('platform').publicKeyPem}`]);
     let inUse = '';
     const start = async () => {
       const released = await openReleased(args, worldOf(), () => undefined);

@@ -8,7 +8,8 @@ import { changeItem, type Item, itemFile, itemOf } from '../../../project/change
 import { keepChange } from '../../../project/changes/keep.ts';
 import { folderStore } from '../../../project/changes/stores/folder.ts';
 import { writeChange } from '../../../project/changes/write.ts';
-import { later, NOW, openApprover, PRODUCTION, signedBy } from '../../engine/approved/approved.ts';
+import { standingNow } from '../../../webhook/policies/unchanged.ts';
+import { keyOf, later, NOW, openApprover, PRODUCTION, signedBy } from '../../engine/approved/approved.ts';
 import { collecting, configMap, type Known, revocationOf, scratch } from './world.ts';
 
 const approver = openApprover({
@@ -224,6 +225,28 @@ describe('a published statement', () => {
     expect([await count(), await count(later(2)), await count()]).toEqual([1, 0, 1]);
     for (const file of files) rmSync(file);
     expect(await count()).toBe(0);
+  });
+
+  it("that locks a release joins those of the Project's folder, and stays after it is deleted", async () => {
+    const entries = [
+      {
+        kind: 'image',
+        name: 'registry.example/web',
+        digest: { sha256: 'a'.repeat(64) },
+        state: 'locked',
+      },
+    ] as const;
+    const predicate = { environment: 'production', release: '1.0', time: NOW.toISOString(), entries };
+    const lock = await signedBy('dave', 'release-lock', { name: 'web', digest: 'a'.repeat(64) }, predicate);
+    const trust = { ...project.trust, keys: [keyOf('dave', { uses: ['lock'] })] };
+    const file = await put(itemOf('statement', lock.bytes));
+    const server = await start({ trust });
+    await server.round();
+    rmSync(file);
+    const found = { project: { ...project, trust }, directory: place.directory };
+    const { statements: published } = await server.round();
+    const { locks } = await standingNow(PRODUCTION, { found, now: NOW, readings: new Map(), published });
+    expect(locks.map(({ id }) => id)).toEqual([lock.id]);
   });
 
   it('that declares a rollback becomes an order', async () => {
