@@ -59,7 +59,7 @@ export const SUITES: readonly Suite[] = [
   },
   {
     name: 'cluster-delivery',
-    command: npm('test:cluster', '--', 'actors', 'content', 'adopt', 'sources', 'wait'),
+    command: npm('test:cluster', '--', 'actors', 'content', 'adopt', 'sources', 'wait', 'emergency'),
     about: [
       ...CLUSTER,
       'engine/actor',
@@ -67,6 +67,11 @@ export const SUITES: readonly Suite[] = [
       'engine/delivery',
       'cli/audit',
       'docs/actors.md',
+      'cli/people',
+      'engine/people',
+      'docs/bootstrap.md',
+      'docs/break-glass.md',
+      'docs/statements.md',
       'engine/approved',
       'cli/adopt',
       'docs/changes.md',
