@@ -52,7 +52,7 @@ it('denies the delete of a locked object', () => {
 });
 
 it('refuses to record an object that is both applied and deleted', () => {
-  const { set } = judged('shop', {}, [documentOf(named('shop').value)]);
+  const { set } = judged('shop', {}, [documentOf(named('shop').value), named('blog')]);
   expect(() => refuseDuplicates(set)).toThrow('object "/ConfigMap/shop/old" is both applied and deleted');
 });
 

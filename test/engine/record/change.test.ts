@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a record and a listing have only for a change bundle.
+import { hash } from 'node:crypto';
+import { expect, it } from '@jest/globals';
+import { nameFault } from '../../../engine/record/listable.ts';
+import { normalFormOf, readObject } from '../../../engine/record/normal.ts';
+import { readDecision } from '../../../engine/record/predicate.ts';
+import { statementOf } from '../../../engine/record/statement.ts';
+import { openJudge } from '../../../engine/review/index.ts';
+import { type StatedChange, withStated } from '../../../engine/review/stated.ts';
+import { OBJECTS, WEB } from '../approved/objects.ts';
+import { changeOf, documentOf, FACTS, policyOf, ruleAt } from '../judge.ts';
+
+it.each(OBJECTS)('gives the normal form whose digest is listed: $kind', (object) => {
+  const document = documentOf(object);
+  expect(hash('sha256', normalFormOf(document))).toBe(readObject(document).digest);
+});
+
+it('writes application, revision and the content of policies only if they are there', () => {
+  const own = policyOf('own', [ruleAt('never', '', () => false)]);
+  const members = (stated: StatedChange, more: { readonly content?: string }) => {
+    const judge = openJudge({
+      policies: [{ ...own, reference: { ...own.reference, ...more } }],
+      enforcement: {},
+    });
+    const judgement = withStated(judge.review(changeOf(WEB, { phase: 'check' }), FACTS), stated);
+    const { scope, change, policies } = readDecision(
+      Buffer.from(statementOf(judgement, { version: '1', opa: '1' })),
+    );
+    return [scope.application, change, policies[0]?.content];
+  };
+  const content = 'c'.repeat(64);
+  expect(members({}, {})).toEqual([undefined, undefined, undefined]);
+  expect(members({ application: 'web', revision: 'v1' }, { content })).toEqual([
+    'web',
+    { system: 'revision', id: 'v1', trust: 'asserted' },
+    { sha256: content },
+  ]);
+});
+
+it.each([
+  [
+    'argocd.argoproj.io/hook',
+    'set metadata.name, and argocd.argoproj.io/hook-delete-policy: BeforeHookCreation to run the hook at each sync',
+  ],
+  [
+    'helm.sh/hook',
+    'set metadata.name, and helm.sh/hook-delete-policy: before-hook-creation to run the hook each time',
+  ],
+  ['other', 'set metadata.name, so that the record names the object that is applied'],
+])('says how to replace generateName on an object with the annotation %s', (key, hint) => {
+  const metadata = { generateName: 'migrate-', annotations: { [key]: 'x' } };
+  expect(nameFault(documentOf({ ...WEB, metadata }))?.hint).toBe(hint);
+});
