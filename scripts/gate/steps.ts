@@ -94,6 +94,23 @@ export const SUITES: readonly Suite[] = [
     minutes: 20,
   },
   {
+    name: 'cluster: Helm, Flux and Argo CD',
+    command: npm('test:cluster', '--', 'deliver-helm', 'deliver-flux', 'deliver-argo-cd'),
+    about: [
+      'engine/content',
+      'engine/delivery',
+      'engine/gitops',
+      'webhook/delivery',
+      'examples/deliver',
+      'test/cluster/deliverers',
+      ...['helm', 'flux', 'argo-cd'].flatMap((tool) => [
+        `docs/deliver-${tool}.md`,
+        `test/cluster/parts/deliver-${tool}.ts`,
+      ]),
+    ],
+    minutes: 20,
+  },
+  {
     name: 'container image',
     command: npm('test:container'),
     about: ['deploy', 'cli/launcher.cjs', 'test/container'],

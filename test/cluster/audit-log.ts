@@ -5,6 +5,8 @@ import { field } from './api.ts';
 /** One finished write, as the API server's audit log tells it. */
 export interface AuditEvent {
   readonly user: string;
+  /** The user that `user` acted as. Admission sees only this one. */
+  readonly impersonated: string | undefined;
   readonly verb: string;
   /** With the subresource, such as `pods/status`. */
   readonly resource: string;
@@ -31,6 +33,7 @@ function eventOf(event: unknown): AuditEvent {
   const text = (...path: string[]): string | undefined => field(event, ...path)?.toString();
   return {
     user: text('user', 'username') ?? '',
+    impersonated: text('impersonatedUser', 'username'),
     verb: text('verb') ?? '',
     resource: [text('objectRef', 'resource'), text('objectRef', 'subresource')].filter(Boolean).join('/'),
     namespace: text('objectRef', 'namespace') ?? '',

@@ -127,10 +127,9 @@ export async function trackBy(admin: Access, method: TrackingMethod): Promise<vo
 }
 
 /** The patch that starts a sync of one commit, with pruning. `argocd app sync --prune` makes `argocd-server` write the same member. */
-export function syncOperation(revision: string, username = 'carol'): object {
-  return {
-    operation: { initiatedBy: { username }, sync: { revision, prune: true, syncStrategy: { hook: {} } } },
-  };
+export function syncOperation(revision: string, syncOptions: readonly string[] = []): object {
+  const sync = { revision, prune: true, syncOptions, syncStrategy: { hook: {} } };
+  return { operation: { initiatedBy: { username: 'carol' }, sync } };
 }
 
 /** The end of a sync. */

@@ -14,7 +14,9 @@ export interface Repository {
   readonly work: string;
   /** Writes files into the clone. `null` deletes a file. */
   readonly write: (files: Readonly<Record<string, string | null>>) => void;
-  /** Commits everything in the clone, pushes it, and returns the commit's id. */
+  /** Commits everything in the clone, if anything has changed, and returns the id of the last commit. */
+  readonly commit: () => string;
+  /** Like `commit`, and pushes too. */
   readonly push: () => string;
   /** The id of the last pushed commit. */
   readonly head: () => string;
@@ -25,9 +27,9 @@ export function git(cwd: string, ...args: readonly string[]): string {
   return execFileSync('git', args, { cwd, encoding: 'utf8', stdio: 'pipe' }).trim();
 }
 
-/** Creates a repository below `directory`. Its first commit is empty. */
-export function createRepository(directory: string): Repository {
-  const [origin, work] = [join(directory, 'origin.git'), join(directory, 'work')];
+/** Creates a repository below `directory`. Files that are in `work` already are committed and pushed. */
+export function createRepository(directory: string, work = join(directory, 'work')): Repository {
+  const origin = join(directory, 'origin.git');
   mkdirSync(directory, { recursive: true });
   git(directory, 'init', '--bare', '--initial-branch=main', origin);
   git(directory, 'init', '--initial-branch=main', work);
@@ -35,9 +37,13 @@ export function createRepository(directory: string): Repository {
   const settings = { 'user.name': 'Carol', 'user.email': 'carol@example.com', 'commit.gpgsign': 'false' };
   for (const [key, value] of Object.entries(settings)) git(work, 'config', key, value);
   const head = (): string => readFileSync(join(origin, 'refs/heads/main'), 'utf8').trim();
-  const push = (): string => {
+  const commit = (): string => {
     git(work, 'add', '--all');
-    git(work, 'commit', '--allow-empty', '--message=Change the shop');
+    if (git(work, 'status', '--porcelain') !== '') git(work, 'commit', '--message=Change the shop');
+    return git(work, 'rev-parse', 'HEAD');
+  };
+  const push = (): string => {
+    commit();
     git(work, 'push', '--set-upstream', 'origin', 'main');
     return head();
   };
@@ -49,6 +55,7 @@ export function createRepository(directory: string): Repository {
       else writeFileSync(path, text);
     }
   };
+  git(work, 'commit', '--allow-empty', '--message=Start');
   push();
-  return { origin, url: pathToFileURL(origin).href, work, write, push, head };
+  return { origin, url: pathToFileURL(origin).href, work, write, commit, push, head };
 }
