@@ -3,6 +3,7 @@
 // covers. `programs/` has the sources, and `built/` has the modules with their manifests (`scripts/wasm.ts`).
 // `artefact.ts` reads and checks a module, `sandbox.ts` is its only access to the outside, and `program.ts` calls it.
 // `yaml.ts` is Kubernetes' own YAML reader. It runs in the calling thread, because its input is limited before.
+// `defaulting.ts` applies the defaults of Kubernetes in a thread (`kube_worker.ts`).
 // `builtins.ts` has OPA's own builtins, which also run in the calling thread, with a limit for each call. `rego.ts`
 // is OPA's parser, compiler and tester. It runs in a separate thread (`rego_thread.ts`, `rego_worker.ts`) that is
 // stopped at its deadline.
