@@ -18,7 +18,7 @@ import type { Question, Verdict } from '../../engine/delivery/verdict.ts';
 import type { Delivered } from '../admission/handler.ts';
 import { WebhookError } from '../error.ts';
 import type { Derivation, Derivations } from '../owners/index.ts';
-import type { Protection } from './protection.ts';
+import type { Protection } from '../policies/protection.ts';
 import type { Timekeeper } from './timekeeper.ts';
 
 /** The parts of the server that the check uses. */

@@ -10,6 +10,8 @@ import { partsOf } from '../../engine/delivery/ids.ts';
 export interface Catalogues {
   /** Empty until the first `use`. */
   of(environment: string): Catalogue;
+  /** Whether sets have arrived that admissions cannot use yet. */
+  isPreparing(): boolean;
   /** Replaces all catalogues. Rejects with {EngineError} TOOLCHAIN_* */
   use(approvals: Approvals, environments: readonly Environment[]): Promise<void>;
 }
@@ -28,6 +30,7 @@ const EMPTY = catalogueOf([], [], new Map());
 
 export function openCatalogues(toolchain: string): Catalogues {
   const catalogues = new Map<string, Catalogue>();
+  let isPreparing = false;
   const caches = new Map<string, Cache>();
 
   async function useIn({ name, kubernetes }: Environment, approvals: Approvals): Promise<void> {
@@ -52,8 +55,11 @@ export function openCatalogues(toolchain: string): Catalogues {
 
   return {
     of: (environment) => catalogues.get(environment) ?? EMPTY,
+    isPreparing: () => isPreparing,
     async use(approvals, environments) {
+      isPreparing = true;
       for (const environment of environments) await useIn(environment, approvals);
+      isPreparing = false;
     },
   };
 }

@@ -10,8 +10,8 @@ import { type Gate, gateOf } from '../../engine/gitops/index.ts';
 import type { Placement } from '../../engine/index.ts';
 import type { Delivered } from '../admission/handler.ts';
 import type { Review } from '../admission/review.ts';
+import { environmentOf } from '../policies/protection.ts';
 import { type AdmitFrame, admit, finished, questionFor } from './admit.ts';
-import { environmentOf } from './protection.ts';
 import { type KindOf, writeRequestOf } from './request.ts';
 
 /** The parts of the server that the checks use. */

@@ -11,13 +11,13 @@ import type { ClusterApi } from '../cluster/index.ts';
 import { openDefinitions } from '../definitions/index.ts';
 import { failureOf, type Log } from '../log.ts';
 import { openDerivation } from '../owners/index.ts';
+import { type Protection, protectedBy } from '../policies/protection.ts';
 import type { Recording } from '../recording/recording.ts';
 import type { Catalogues } from './approved.ts';
 import type { DeliverFrame } from './deliver.ts';
 import { openEventReader } from './following.ts';
 import { type ClusterIdentity, identityOf } from './identity.ts';
 import { openJournal } from './journal.ts';
-import { type Protection, protectedBy } from './protection.ts';
 import { openTimekeeper } from './timekeeper.ts';
 
 /** The ledger of the server, once it is open. */

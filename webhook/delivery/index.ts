@@ -12,6 +12,7 @@ import { parseReview } from '../admission/review.ts';
 import { WebhookError } from '../error.ts';
 import type { Gauges } from '../gauges.ts';
 import type { Placing } from '../placing/index.ts';
+import { environmentOf, judgedBy, type Protection, protectedBy } from '../policies/protection.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { WebhookSettings } from '../settings.ts';
 import { openRecordSources } from '../sources/index.ts';
@@ -20,9 +21,6 @@ import { openCatalogues } from './approved.ts';
 import { logArrivals } from './arrivals.ts';
 import { deliver, uncheckedIn } from './deliver.ts';
 import { type Guard, type OpenLedger, openGuard } from './guard.ts';
-import { environmentOf, judgedBy, type Protection, protectedBy } from './protection.ts';
-
-export type { Protection };
 
 /** The delivery check of one server. */
 export interface Deliveries {
@@ -103,7 +101,10 @@ export function openDeliveries(
       if (protectedBy(current).length === 0) return uncheckedIn(own);
       if (guard === undefined)
         throw new WebhookError('NOT_READY', 'not ready: the check of approved sets is starting');
-      const sourcesAge = (): string => describeAges(sources.ages());
+      const sourcesAge = (): string =>
+        catalogues.isPreparing()
+          ? 'a new bundle is being prepared, so try again'
+          : describeAges(sources.ages());
       return deliver(review, own, { ...guard.partsFor(), protection: current, place, sourcesAge });
     },
     async use(next) {

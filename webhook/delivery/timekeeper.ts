@@ -11,10 +11,10 @@ import { appliedStatement, type Place } from '../../engine/delivery/statements.t
 import { applyEvent, emptyTimeline } from '../../engine/delivery/timeline.ts';
 import { rollbackMs } from '../../engine/delivery/validity.ts';
 import type { Log } from '../log.ts';
+import type { Protection } from '../policies/protection.ts';
 import type { Catalogues } from './approved.ts';
 import type { ClusterIdentity } from './identity.ts';
 import type { Journal } from './journal.ts';
-import type { Protection } from './protection.ts';
 
 /** The parts of the server that a timekeeper uses. */
 export interface TimekeeperFrame {

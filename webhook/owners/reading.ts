@@ -62,7 +62,7 @@ export function openReading(api: Pick<ClusterApi, 'ask'>, log: Log): StoredObjec
     // A missing right stays missing, so one line says enough.
     if (!isForbidden || !forbidden.has(kind)) log(failureEvent(error, { about: 'owner', kind }));
     if (isForbidden) forbidden.add(kind);
-    return { cause: message, remedy: hint, ...(isForbidden && { isForbidden }) };
+    return { cause: message, remedy: hint };
   }
 
   return (place) =>

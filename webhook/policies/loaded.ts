@@ -5,7 +5,7 @@ import type { JudgeParts } from '../../engine/review/packed.ts';
 import type { ReleasedBundle } from '../../project/bundles/policies.ts';
 import type { Checks } from '../checking/environments.ts';
 import type { AskedOf } from '../claims/scope.ts';
-import type { Protection } from '../delivery/protection.ts';
+import type { Protection } from './protection.ts';
 
 /** The valid signed statements, by environment. */
 export type Standings = ReadonlyMap<string, Standing>;

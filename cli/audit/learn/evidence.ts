@@ -120,10 +120,10 @@ function toolOf({ request, fieldManager = '' }: SeenWrite, actor: Actor): Tool |
 }
 
 /** No cluster is asked here, so an entry of `derived` counts as fitting if the object names such an owner. */
-const UNCHECKED: StoredObjects = {
+const ownersAsNamed = ({ old, object }: SeenWrite['request']): StoredObjects => ({
   watched: () => [],
-  read: async () => ({ cause: '', remedy: '', isForbidden: true }),
-};
+  read: async () => ({ objects: ownersOf((old ?? object)?.value).map(({ uid }) => ({ metadata: { uid } })) }),
+});
 
 /** Whether a write would be denied without a new entry. */
 async function needsEntry(
@@ -139,7 +139,7 @@ async function needsEntry(
     return !project.derived?.some(
       (one) => one.user === user.username && one.kinds.includes(kindName(group, kind)),
     );
-  const derivation = await derive(request, { project, environment }, UNCHECKED);
+  const derivation = await derive(request, { project, environment }, ownersAsNamed(request));
   return derivation?.findings[0]?.result !== 'skip';
 }
 

@@ -26,11 +26,10 @@ export interface Place {
   readonly name?: string;
 }
 
-/** The reason why the API server could not be asked. `isForbidden` means that the server lacks the right. */
+/** The reason why the API server could not be asked. */
 export interface Unread {
   readonly cause: string;
   readonly remedy: string;
-  readonly isForbidden?: true;
 }
 
 /** The objects of the cluster. */

@@ -99,10 +99,7 @@ async function byOwner(type: string, request: WriteRequest, { stored }: Derivati
       if (operation === 'DELETE') return passed(WHY);
       const place = { ...claim, namespace };
       const read = await stored.read(place);
-      if ('cause' in read)
-        return read.isForbidden
-          ? passed(`${WHY}; its owner is unchecked, because the server lacks the right to get ${type}`)
-          : unreadable(place, read);
+      if ('cause' in read) return unreadable(place, read);
       const owner = read.objects.find((one) => textAt(one, 'metadata', 'uid') === claim.uid);
       return owner === undefined
         ? refused(

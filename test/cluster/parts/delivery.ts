@@ -103,6 +103,20 @@ export async function run(setting: PartSetting): Promise<void> {
       return undefined;
     });
 
+    await tally.check(
+      'a Namespace can be deleted only with a record, and Kubernetes then empties it',
+      async () => {
+        const remove = ['delete', 'namespace', 'shop', '--timeout=50s'];
+        expectParts('denial', (await kubectl(alice, remove)).stderr, ['delivery.delete']);
+        await scene.release([], {
+          deletes: [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }],
+        });
+        const { code, stderr } = await kubectl(alice, remove);
+        expectSame(`exit code (${stderr})`, code, 0);
+        return undefined;
+      },
+    );
+
     await scene.stop();
     await tally.check('replay repeats each decision without the bundles', async () => {
       const args = [LAUNCHER, 'replay', '--partial', '--from', '2000-01-01', '--state', scene.settings.state];

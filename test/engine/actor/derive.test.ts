@@ -324,19 +324,11 @@ describe('a write of a declared operator', () => {
     expect(await resultOf(writeOf(user, objects, more))).toBe(result);
   });
 
-  it('fails if the API server is silent, and says so if the server lacks the right to check the owner', async () => {
+  it('fails if the owner cannot be read', async () => {
     const request = writeOf('certs', { object: secretOf('a', OWNED) });
     const unread = { cause: 'no answer', remedy: 'wait' };
     expect(await resultOf(request, { ...STORED, read: async () => unread })).toBe(
       'Certificate "tls" cannot be read: no answer',
-    );
-    const message =
-      'no record is needed: the Project declares this write under derived; its owner is unchecked, because the server lacks the right to get cert-manager.io/Certificate';
-    expect(await judge(request, { ...STORED, read: async () => ({ ...unread, isForbidden: true }) })).toEqual(
-      {
-        class: 'operator',
-        findings: [{ rule: 'delivery.derived', result: 'skip', message, severity: 'low', controls: [] }],
-      },
     );
   });
 });

@@ -114,7 +114,7 @@ describe("the owner of an operator's object", () => {
   });
 
   it.each([
-    [403, 'skip'],
+    [403, 'fail'],
     [401, 'fail'],
     [500, 'fail'],
   ])('gives after the status %d the result %s', async (status, result) => {
