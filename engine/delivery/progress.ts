@@ -62,7 +62,9 @@ function appliedOf(
   const open = [...set.objects].filter((entry) => !isApplied(entry));
   const isUnseen = ([id, object]: readonly [string, ApprovedObject]): boolean =>
     !isSeen(id) || isHook(object);
-  const unseen = open.filter(isUnseen).map(([id]) => id);
+  // The pipeline says that an adopted set already runs. The webhook has admitted none of it, and must not sign that it has.
+  const isAdopted = timeline.started.get(set.digest)?.how === 'adopted';
+  const unseen = (isAdopted ? [...set.objects] : open.filter(isUnseen)).map(([id]) => id);
   const missing = open.filter((entry) => !isUnseen(entry)).map(([id]) => id);
   const status = missing.length > 0 ? 'partial' : extra.length > 0 ? 'extra' : 'complete';
   const patienceMs = durationMs(environment.completeWithin ?? '10m');

@@ -115,6 +115,13 @@ describe('the start of a set', () => {
     expect([rulesOf(await world.apply(web())), world.reports()]).toEqual([['approved'], [['complete']]]);
   });
 
+  it('is not reported as an admission for an adopted set', async () => {
+    const world = await openWorld();
+    await world.publish([config('a')], { application: 'adopted' });
+    await world.tend();
+    expect(JSON.parse(world.ledger.at(-1) ?? '').predicate.unseen).toEqual(['/ConfigMap/shop/a']);
+  });
+
   it('does not happen for an adopted set that lacks an approval', async () => {
     const world = await openWorld();
     await world.publish([web()], { application: 'adopted', approvers: ['bob'] });
