@@ -2,13 +2,8 @@
 // The check of a CREATE or UPDATE: candidates, record, content, Secrets, images. The first step that fails names itself.
 import type { AdmittedObject } from '../actor/request.ts';
 import type { ApprovedSet, Refusal } from '../approved/set.ts';
-import {
-  type Comparison,
-  changesOf,
-  compareContent,
-  type Expected,
-  foreignImages,
-} from '../content/index.ts';
+import { type Comparison, changesOf, foreignImages } from '../content/index.ts';
+import { comparer } from './comparing.ts';
 import { UNAPPROVED } from './events.ts';
 import { type DeliveryFinding, denied, differenceFindings, passed, recordDenied } from './findings.ts';
 import { isInForce } from './timeline.ts';
@@ -98,19 +93,6 @@ function mismatch(
     ...differenceFindings(step, nearest.set, nearest.differences),
     ...unproved.map(({ set, refusal }) => recordDenied(set, refusal)),
   ];
-}
-
-/** Returns a function that compares the object with its version in a set. Sets that have the same version share one comparison. */
-function comparer(given: AdmittedObject, { request, situation, mutations, definitions }: Question) {
-  const known = new Map<Expected, Comparison>();
-  return (set: ApprovedSet): Comparison | undefined => {
-    const expected = situation.catalogue.expected(set, request.id);
-    if (expected === undefined) return undefined;
-    const comparison =
-      known.get(expected) ?? compareContent(expected, { given, old: request.old, mutations, definitions });
-    known.set(expected, comparison);
-    return comparison;
-  };
 }
 
 const noCandidate = ({ request, situation }: Question): DeliveryFinding =>

@@ -123,6 +123,19 @@ describe('a write of a deliverer', () => {
     expect(rulesOf(await world.apply(web('2')))).toEqual(['approved', 'kept /spec/minReadySeconds']);
   });
 
+  it('notes a field that stays although the new set has removed it, but not one of another manager', async () => {
+    const world = await openWorld();
+    const metadata = { labels: { mesh: 'on' } };
+    await world.deploy([web('1', { pod: { hostPID: true } })]);
+    await world.plant(web('1', { pod: { hostPID: true }, metadata }));
+    await world.publish([web('2')]);
+    expect(rulesOf(await world.apply(web('2', { pod: { hostPID: true }, metadata })))).toEqual([
+      'approved',
+      `kept ${POD}/hostPID`,
+    ]);
+    expect(rulesOf(await world.apply(web('2', { metadata })))).toEqual(['approved']);
+  });
+
   it('may not keep a stored image that the record does not have', async () => {
     const world = await openWorld();
     await world.deploy([web()]);

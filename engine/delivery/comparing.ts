@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { AdmittedObject } from '../actor/request.ts';
+import type { ApprovedSet } from '../approved/set.ts';
+import { type Comparison, compareContent, type Expected } from '../content/index.ts';
+import { ADOPTED } from './situation.ts';
+import type { Question } from './verdict.ts';
+
+/**
+ * Returns a function that compares an object with its version in a set. It returns undefined for a bundle that proves nothing. Sets that
+ * have the same version share one comparison.
+ */
+export function comparer(
+  given: AdmittedObject,
+  question: Question,
+): (set: ApprovedSet) => Comparison | undefined {
+  const { request, situation, mutations, definitions } = question;
+  const known = new Map<Expected, Comparison>();
+  return (set) => {
+    const expected = situation.catalogue.expected(set, request.id);
+    if (expected === undefined) return undefined;
+    if (!known.has(expected)) {
+      const { differences, kept } = compareContent(expected, {
+        given,
+        old: request.old,
+        mutations,
+        definitions,
+      });
+      const left = differences.length === 0 ? leftovers(given, { set, expected }, question) : [];
+      known.set(expected, { differences, kept: [...new Set([...kept, ...left])] });
+    }
+    return known.get(expected);
+  };
+}
+
+/**
+ * The paths at which an update keeps a value of the version that was applied before, although this version has removed it. Such a value
+ * passes because it is stored, but the object is then not what was approved. An adopted version does not count: it also has the fields
+ * of other managers.
+ */
+function leftovers(
+  given: AdmittedObject,
+  { set, expected }: { readonly set: ApprovedSet; readonly expected: Expected },
+  { request: { id, old }, situation: { timeline, catalogue }, mutations, definitions }: Question,
+): readonly string[] {
+  const applied = timeline.seen.get(id)?.digest;
+  if (old === undefined || applied === undefined || applied === set.objects.get(id)?.digest) return [];
+  const earlier = catalogue
+    .listing(id)
+    .find(
+      ({ objects, refusal, application }) =>
+        refusal === undefined && application !== ADOPTED && objects.get(id)?.digest === applied,
+    );
+  const before = earlier && catalogue.expected(earlier, id);
+  if (before === undefined) return [];
+  const pathsFrom = (version: Expected): readonly string[] =>
+    compareContent(version, { given, mutations, definitions }).differences.map(({ path }) => path);
+  // A path that differs from both versions belongs to another manager.
+  const foreign = new Set([...pathsFrom(before), '/spec/replicas']);
+  return pathsFrom(expected).filter((path) => !foreign.has(path));
+}
