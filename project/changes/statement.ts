@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Verifies one published statement. Besides the statements of people, it may be a record that revokes an earlier record.
+import { decodeAnyBase64 } from '../../attest/base64.ts';
+import { parseFile } from '../../attest/json.ts';
+import { textAt } from '../../attest/members.ts';
 import { claimedRecord } from '../../engine/approved/index.ts';
 import { undeliveredIn } from '../../engine/approved/revoked.ts';
 import type { Project } from '../../engine/context/project.ts';
@@ -15,7 +18,8 @@ export function claimOf(bytes: Uint8Array): Claimed | undefined {
   if (claimed !== undefined) return claimed;
   const { environment, revokes } = claimedRecord(bytes) ?? {};
   if (environment === undefined || revokes === undefined) return undefined;
-  return { kind: 'revocation', environment, payload: bytes, predicate: {}, subject: revokes };
+  const payload = decodeAnyBase64(textAt(parseFile(bytes)?.value, 'dsseEnvelope', 'payload') ?? '');
+  return payload && { kind: 'revocation', environment, payload, predicate: {}, subject: revokes };
 }
 
 /** The signer of a statement, or the reason why the Project does not accept it. @throws {AttestError} TRUST_SHAPE | TOKEN_KEYS */

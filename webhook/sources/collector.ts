@@ -35,7 +35,7 @@ export function openCollector(state: string, first: SourcesFrame): Collector {
   const cache = openCache(state, warn);
   const statements = openStatements(cache);
   const takeStatement: Content['take'] = (item, now) => statements.take(item, frame.found, now);
-  const sets = openSets({ cache, takeStatement, warn });
+  const sets = openSets({ cache, takeStatement, isRevoked: statements.isRevoked, warn });
   const ownFiles = followOwnFolder();
   const isNew = novelty();
   let frame = first;

@@ -10,6 +10,7 @@ import { verifyChange } from '../../project/changes/verify.ts';
 import type { Cache } from './cache.ts';
 import type { SourcesUse } from './messages.ts';
 import { DAY_MS, RETRY_MS, reasonOf, type Taken } from './polling.ts';
+import type { Statements } from './statements.ts';
 
 /** Everything that a verdict depends on. A new object is made when any of it changes. */
 export interface Basis extends SourcesUse {
@@ -35,7 +36,7 @@ export interface Sets {
   take(item: Item, basis: Basis, now: Date): Promise<Taken>;
   /** Verifies bundles whose verdict is out of date, the most urgent first and for a limited time. Returns the verdicts that changed. */
   review(listed: readonly string[], basis: Basis, now: Date): Promise<SetsReviewed>;
-  /** The waivers in the bundles, and their approvals. */
+  /** The waivers in the bundles, their approvals, and the revoked statements in the bundles. */
   waivers(): readonly ItemId[];
 }
 
@@ -47,6 +48,7 @@ interface SetsReviewed {
 export interface SetsParts {
   readonly cache: Cache;
   readonly takeStatement: (item: Item, now: Date) => Promise<Taken>;
+  readonly isRevoked: Statements['isRevoked'];
   readonly warn: (message: string) => void;
 }
 
@@ -55,7 +57,7 @@ const HOUR_MS = 3_600_000;
 /** Refused sets only explain denials, so junk must not fill the memory with them. */
 const MOST_REFUSED = 100;
 
-export function openSets({ cache, takeStatement, warn }: SetsParts): Sets {
+export function openSets({ cache, takeStatement, isRevoked, warn }: SetsParts): Sets {
   const verdicts = new Map<string, Verdict>();
   const unsent = new Map<string, ApprovedSet | undefined>();
   /** Refused bundles are not cached, so that junk cannot fill the disk. Their source reads them again. */
@@ -66,7 +68,10 @@ export function openSets({ cache, takeStatement, warn }: SetsParts): Sets {
     const { found, environments, cluster, policies, statements } = basis;
     const set = await verifyChange(files, { found, environments, cluster, policies, statements, now });
     const inside = set === undefined || set.refusal ? [] : statementsIn(files);
-    const waivers = inside.filter(({ isWaiver }) => isWaiver).map((one) => takeStatement(one.item, now));
+    // A revoked approval also ends the approvals that its signer gave earlier, and those may be in other bundles.
+    const waivers = inside
+      .filter((one) => one.isWaiver || isRevoked(one))
+      .map((one) => takeStatement(one.item, now));
     const startBy = Date.parse(set?.startBy ?? '');
     settle(item.digest, set, {
       basis,
@@ -150,24 +155,29 @@ export function openSets({ cache, takeStatement, warn }: SetsParts): Sets {
   };
 }
 
-const NOTHING = new Uint8Array();
+const UNPROVED = { digest: '', json: new Uint8Array() };
+const MOST_REFUSED_IDS = 1_000;
+const LONGEST_ID = 300;
 
-/** Gives each object a buffer of its own. A refused set keeps the ids of its objects for messages, but not their content. */
-const withoutUnproved = (set: ApprovedSet): ApprovedSet => ({
-  ...set,
-  objects: new Map(
-    [...set.objects].map(([id, { digest, json }]) => [
-      id,
-      { digest, json: set.refusal ? NOTHING : new Uint8Array(json) },
-    ]),
-  ),
-});
+/** Gives each object a buffer of its own. A refused set keeps only some ids for messages, because anybody can write a huge listing. */
+function withoutUnproved(set: ApprovedSet): ApprovedSet {
+  if (set.refusal === undefined) {
+    const objects = [...set.objects].map(
+      ([id, one]) => [id, { ...one, json: new Uint8Array(one.json) }] as const,
+    );
+    return { ...set, objects: new Map(objects) };
+  }
+  const some = (ids: Iterable<string>): readonly string[] =>
+    [...ids].filter(({ length }) => length <= LONGEST_ID).slice(0, MOST_REFUSED_IDS);
+  const objects = new Map(some(set.objects.keys()).map((id) => [id, UNPROVED]));
+  return { ...set, objects, deletes: new Set(some(set.deletes)) };
+}
 
 function statementsIn(files: ChangeFiles) {
   return [...files].flatMap(([path, bytes]) => {
     const claimed = path.startsWith(`${STATEMENTS_FOLDER}/`) ? claimedBy(bytes) : undefined;
     if (claimed === undefined) return [];
     const isWaiver = claimed.kind === 'waiver' || at(claimed.predicate, 'role') === 'waiver';
-    return [{ item: itemOf('statement', bytes), id: statementId(claimed.payload), isWaiver }];
+    return [{ item: itemOf('statement', bytes), id: statementId(claimed.payload), claimed, isWaiver }];
   });
 }

@@ -4,6 +4,7 @@
 import { at } from '../../attest/members.ts';
 import { type Claimed, HOLDING } from '../../engine/people/claimed.ts';
 import { type Signed, type StatementFile, statementId } from '../../engine/people/index.ts';
+import { typeOf } from '../../engine/people/statement.ts';
 import { type Item, type ItemId, itemName, itemOf } from '../../project/changes/items.ts';
 import { claimOf, signerOf, UNKNOWN_STATEMENT } from '../../project/changes/statement.ts';
 import type { Found } from '../../project/project.ts';
@@ -25,6 +26,8 @@ export interface Statements {
   /** The statements with these digests and the held ones, each once, in a fixed order. */
   among(ids: readonly ItemId[]): readonly Known[];
   held(): readonly Known[];
+  /** Whether a held revocation names this statement. */
+  isRevoked(statement: Pick<Known, 'id' | 'claimed'>): boolean;
 }
 
 type Signer = Pick<Signed, 'person' | 'how'>;
@@ -40,6 +43,10 @@ export function openStatements(cache: Cache): Statements {
       .map((one) => [one.item.digest, one]),
   );
 
+  const revoked = new Set([...held.values()].map(revokedBy));
+  const isRevoked: Statements['isRevoked'] = ({ id, claimed }) =>
+    revoked.has(`${typeOf(claimed.kind)} ${id}`);
+
   const get = (id: ItemId): Known | undefined => {
     const one = held.get(id.digest) ?? known.get(id.digest) ?? knownOf(cache.get(id));
     if (one !== undefined) known.set(id.digest, one);
@@ -47,6 +54,7 @@ export function openStatements(cache: Cache): Statements {
   };
   const hold = (one: Known, verifiedAs?: Signer): void => {
     if (held.has(one.item.digest)) return;
+    revoked.add(revokedBy(one));
     held.set(one.item.digest, { ...one, file: { ...one.file, ...(verifiedAs && { verifiedAs }) } });
     cache.save('held', one.item.digest, {
       verifiedAs,
@@ -55,6 +63,7 @@ export function openStatements(cache: Cache): Statements {
   };
 
   return {
+    isRevoked,
     has: (id) => get(id) !== undefined,
     held: () => [...held.values()],
     take: async (item, { project }, now) => {
@@ -76,13 +85,16 @@ export function openStatements(cache: Cache): Statements {
     among: (ids) => {
       const listed = ids.flatMap((id) => get(id) ?? []);
       // The revocation of an approval also ends earlier approvals of that person, but only while the revoked approval is known.
-      const revoked = new Set([...held.values()].map(({ claimed }) => claimed.subject));
-      for (const one of listed) if (revoked.has(one.id)) hold(one);
+      for (const one of listed) if (isRevoked(one)) hold(one);
       const all = new Map([...listed, ...held.values()].map((one) => [one.item.digest, one]));
       return [...all.values()].sort((a, b) => (a.item.digest < b.item.digest ? -1 : 1));
     },
   };
 }
+
+/** The type and id of the statement that a revocation names. Empty for other statements. */
+const revokedBy = ({ claimed: { kind, predicate, subject } }: Known): string =>
+  kind === 'revocation' ? `${at(predicate, 'statementType')} ${subject}` : '';
 
 const idOf = ({ kind, digest }: ItemId): ItemId => ({ kind, digest });
 

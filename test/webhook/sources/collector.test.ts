@@ -3,13 +3,23 @@ import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Project } from '../../../engine/context/project.ts';
-import { environmentDigest, scopeDigest } from '../../../engine/people/index.ts';
+import { environmentDigest, scopeDigest, statementId } from '../../../engine/people/index.ts';
+import { typeOf } from '../../../engine/people/statement.ts';
 import { changeItem, type Item, itemFile, itemOf } from '../../../project/changes/items.ts';
 import { keepChange } from '../../../project/changes/keep.ts';
+import { claimOf } from '../../../project/changes/statement.ts';
 import { folderStore } from '../../../project/changes/stores/folder.ts';
 import { writeChange } from '../../../project/changes/write.ts';
 import { standingNow } from '../../../webhook/policies/unchanged.ts';
-import { keyOf, later, NOW, openApprover, PRODUCTION, signedBy } from '../../engine/approved/approved.ts';
+import {
+  keyOf,
+  later,
+  NOW,
+  openApprover,
+  PRODUCTION,
+  signedBy,
+  withFile,
+} from '../../engine/approved/approved.ts';
 import { collecting, configMap, type Known, revocationOf, scratch } from './world.ts';
 
 const approver = openApprover({
@@ -43,6 +53,12 @@ const glassBy = async (key: string): Promise<Item> => {
   };
   const subject = { name: 'production', digest: environmentDigest('production') };
   return itemOf('statement', (await signedBy(key, 'break-glass', subject, predicate)).bytes);
+};
+/** A record that revokes the record of `first`. */
+const revoking = async (): Promise<object> => {
+  const previous = { digest: { sha256: first.recordDigest }, relation: 'revokes' };
+  const edit = (all: object): object => ({ ...all, verdict: 'error', startBy: undefined, previous });
+  return (await approver.bundle([configMap('1')], { edit })).record;
 };
 
 describe('the bundles of a source', () => {
@@ -151,6 +167,19 @@ describe('junk in a source', () => {
       ['/ConfigMap/shop/settings', 0],
     ]);
   });
+
+  it('that lists very many or very long ids gives a small refused set', async () => {
+    const ids = Array.from({ length: 3000 }, (_, index) => `/ConfigMap/shop/${1000 + index}`);
+    const lines = [`/ConfigMap/shop/${'0'.repeat(5000)}`, ...ids].map((id) => `${'a'.repeat(64)}  ${id}\n`);
+    const deletes = ids.map((id) => `-  ${id.replace('shop', 'shop2')}\n`);
+    await put(changeItem(withFile(first.files, 'set.txt', [...lines, ...deletes].join(''))));
+    const [set] = (await (await start()).round()).sets;
+    expect([[...(set?.objects.keys() ?? [])][0], set?.objects.size, set?.deletes.size]).toEqual([
+      ids[0],
+      1000,
+      1000,
+    ]);
+  });
 });
 
 describe('a source that fails', () => {
@@ -227,6 +256,18 @@ describe('a published statement', () => {
     expect(await count()).toBe(0);
   });
 
+  it("that allows something cannot be held for ever by the pipeline's key", async () => {
+    const glass = await glassBy('alice');
+    const digest = statementId(claimOf(glass.bytes)?.payload ?? new Uint8Array());
+    const predicate = { environment: 'production', reason: 'x', time: NOW.toISOString() };
+    await put(itemOf('statement', (await signedBy('ci', 'set-revocation', { digest }, predicate)).bytes));
+    const file = await put(glass);
+    const server = await start();
+    expect((await server.round()).statements).toHaveLength(2);
+    rmSync(file);
+    expect((await server.round()).statements).toHaveLength(1);
+  });
+
   it("that locks a release joins those of the Project's folder, and stays after it is deleted", async () => {
     const entries = [
       {
@@ -271,15 +312,41 @@ describe('a published statement', () => {
   });
 
   it('may be a record that revokes the record of a bundle', async () => {
-    const previous = { digest: { sha256: first.recordDigest }, relation: 'revokes' };
-    const { record } = await approver.bundle([configMap('1')], {
-      edit: (all) => ({ ...all, verdict: 'error', startBy: undefined, previous }),
-    });
     await put(changeItem(first.files));
-    await put(itemOf('statement', Buffer.from(JSON.stringify(record))));
+    await put(itemOf('statement', Buffer.from(JSON.stringify(await revoking()))));
     expect(verdicts(await (await start()).round())).toEqual([
       expect.stringContaining('revoked it, because its check failed'),
     ]);
+  });
+
+  it('does not borrow the signature of a revoking record in the same file', async () => {
+    const forged = JSON.parse(Buffer.from((await revocationOf(second, 'mallory')).bytes).toString());
+    await put(changeItem(second.files));
+    await put(itemOf('statement', Buffer.from(JSON.stringify({ ...(await revoking()), ...forged }))));
+    expect(verdicts(await (await start()).round())).toEqual([second.recordDigest]);
+  });
+
+  it('that is a revoking record is held once, however it is spelt', async () => {
+    const text = JSON.stringify(await revoking());
+    for (const end of ['', ' ', '  ']) await put(itemOf('statement', Buffer.from(text + end)));
+    await (await start()).round();
+    expect(readdirSync(at('state', 'sources', 'held'))).toHaveLength(1);
+  });
+
+  it("that revokes an approval in one bundle also ends that person's earlier approval in another", async () => {
+    const again = await approver.bundle([configMap('1')], { time: later(1) });
+    const predicate = {
+      ...{ environment: 'production', reason: 'wrong', time: later(2).toISOString() },
+      statementType: typeOf('approval'),
+    };
+    const taken = await signedBy('bob', 'revocation', { digest: again.approvals[0]?.id ?? '' }, predicate);
+    for (const { files } of [first, again]) await put(changeItem(files));
+    await put(itemOf('statement', taken.bytes));
+    const server = await start();
+    await server.round(later(2));
+    expect(verdicts(await server.round(later(2)))).toEqual(
+      Array(2).fill('the approval of bob that it rests on was revoked'),
+    );
   });
 
   it('may be a waiver in a bundle, but the approvals of the set stay out', async () => {
