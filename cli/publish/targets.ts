@@ -40,14 +40,23 @@ export function targetsOf(text: string | undefined, found: Found | undefined): r
   return sources.map((source) => ({ ...addressOf(source, found.directory, own), isNamed: false }));
 }
 
+/** A host with a dot or a port, followed by a path. */
+const LIKE_REPOSITORY = /^[a-z0-9][a-z0-9-]*(?:(?:\.[a-z0-9-]+)+(?::\d+)?|:\d+)\/./i;
+
 function namedAddress(text: string): StoreAddress {
   if (isDatabaseUrl(text)) return addressOf({ ledger: text }, '.', { state: '' });
   if (text.startsWith('oci://')) return addressOf({ oci: text }, '.', { state: '' });
   // The text is not shown, because a URL may hold a password.
-  if (/^[a-z][a-z0-9+]*:\/\//i.test(text))
+  if (text === '' || /^[a-z][a-z0-9+]*:\/\//i.test(text))
     throw new UsageError(
       'the target must be oci://…, postgres://… or a folder',
       'see countersign publish --help',
+    );
+  // A forgotten oci:// would create a local folder, and no cluster would ever see the revocation in it.
+  if (LIKE_REPOSITORY.test(text) && !existsSync(text))
+    throw new UsageError(
+      'the target looks like a repository, but does not start with oci://',
+      'add oci:// for a registry, or ./ for a new folder',
     );
   return { kind: 'folder', name: text, at: text };
 }

@@ -120,6 +120,8 @@ describe('publish', () => {
       ['https://user:secret@registry.example/changes'],
       'the target must be oci://…, postgres://… or a folder',
     ],
+    [[''], 'the target must be oci://…, postgres://… or a folder'],
+    [['registry.example/shop/changes'], 'the target looks like a repository, but does not start with oci://'],
   ])('refuses the target %j', async (target, message) => {
     const { exit, err } = await countersign(['publish', written(good.files), ...target]);
     expect([exit, err.split('\n').at(-3)]).toEqual([2, `countersign: ${message}`]);
