@@ -37,11 +37,13 @@ function attemptedRevisions(status: unknown): readonly string[] {
 /** Whether a HelmRelease states only a chart version, which cannot be compared with an approved commit. */
 export function lacksCommit(object: unknown, revision: string): boolean {
   const version = textAt(object, 'status', 'lastAttemptedRevision');
+  // Only a chart from an OCIRepository has this digest. The digits in its version are then those of the digest.
+  const isArtefact = textAt(object, 'status', 'lastAttemptedRevisionDigest') !== undefined;
   return (
     textAt(object, 'kind') === 'HelmRelease' &&
     revision.split(',').every((one) => /^[0-9a-f]{40,}$/.test(one.trim())) &&
     version !== undefined &&
-    !/\+[0-9a-f]{12}$/.test(version)
+    (isArtefact ? !/[0-9a-f]{64}/.test(revision) : !/\+[0-9a-f]{12}$/.test(version))
   );
 }
 

@@ -107,6 +107,12 @@ describe('the status of Flux', () => {
       lacksCommit(release(`1.0.0+${NEXT.slice(0, 12)}`), COMMIT),
     ]).toEqual([true, false, false]);
   });
+
+  it('lacks the commit if the version of a HelmRelease has the digest of an OCI artefact', () => {
+    const status = { lastAttemptedRevision: '1.0.0+c3c3c3c3c3c3', lastAttemptedRevisionDigest: DIGEST };
+    const lacks = (revision: string): boolean => lacksCommit({ kind: 'HelmRelease', status }, revision);
+    expect([COMMIT, DIGEST, 'c3'.repeat(32), '1.0.0'].map(lacks)).toEqual([true, false, false, false]);
+  });
 });
 
 describe('the status of Argo CD', () => {
