@@ -80,9 +80,12 @@ export const CHECKS: Readonly<Record<string, (added: Added) => boolean>> = {
     isFromAnnotation(object, steps, at(object, 'metadata', 'annotations')),
 };
 
-/** Fields that the API server of the table does not show: a selector before Kubernetes 1.27, and the `extra` of users that have one. */
+/** Fields that the API server of the table does not show: those of Jobs in older versions, and the `extra` of users that have one. */
 const ELSEWHERE: Readonly<Record<string, Readonly<Record<string, string>>>> = {
-  'batch/Job': { '/spec/selector/matchLabels/controller-uid': 'own-uid' },
+  'batch/Job': {
+    '/spec/selector/matchLabels/controller-uid': 'own-uid',
+    '/metadata/annotations/batch.kubernetes.io~1job-tracking': 'any',
+  },
   'certificates.k8s.io/CertificateSigningRequest': { '/spec/extra/*/*': 'any' },
 };
 

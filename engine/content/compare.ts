@@ -157,6 +157,8 @@ function isUnusedDefault(gap: Gap, { stated, defaulted }: Expected): boolean {
   if (given !== undefined || valueAt(stated, approvedSteps) !== undefined) return false;
   // After a conversion, the places in the stated object are different ones.
   if (gap.shape.type !== undefined && valueAt(defaulted, approvedSteps) === undefined) return false;
+  // A client can remove a part of a custom default: it sends an empty object in the place of the whole default.
+  if (gap.shape.type === undefined && valueAt(stated, approvedSteps.slice(0, -1)) === undefined) return false;
   return isField || (steps[0] === 'metadata' && steps[1] === 'labels');
 }
 

@@ -74,9 +74,13 @@ const TEXT_MAX = 120;
 const CONTEXT = 20;
 const HIDDEN = '"(hidden)"';
 
+/** Annotations are not public, because tools such as kapp copy the whole Secret into one. */
+const isPublicInSecret = ([first, second]: Steps): boolean =>
+  first === 'type' || first === 'immutable' || (first === 'metadata' && second !== 'annotations');
+
 /** Writes a gap for people. */
 export function differenceOf({ steps, approved, given, shape }: Gap, isSecret = false): Difference {
-  const isHidden = isSecret && steps[0] !== 'metadata' && steps[0] !== 'type' && steps[0] !== 'immutable';
+  const isHidden = isSecret && !isPublicInSecret(steps);
   const [left, right] = [approved, given].map((value) => {
     if (value === undefined) return undefined;
     return isHidden ? HIDDEN : exactText(shape.type === 'quantity' ? usualQuantity(value) : value);

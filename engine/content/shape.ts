@@ -57,7 +57,9 @@ function shapeOfType(type: FieldType): Shape {
   if ('item' in type) {
     const item = shapeOfType(type.item);
     if (type.is === 'pointer') return { ...item, isEmptyAbsent: false };
-    return { type: type.is, isMap: type.is === 'map', isEmptyAbsent: true, below: () => item };
+    // The key of an entry has a meaning by itself: a node selector may ask for an empty label, and a quota of 0 forbids.
+    const below = type.is === 'map' ? { ...item, isEmptyAbsent: false } : item;
+    return { type: type.is, isMap: type.is === 'map', isEmptyAbsent: true, below: () => below };
   }
   if (type.is === 'struct') return { type: 'struct', isEmptyAbsent: true, below: membersOf(type.struct) };
   if (!('struct' in type)) return { ...FREE, type: type.is, isEmptyAbsent: type.is !== 'raw' };

@@ -46,10 +46,15 @@ function note(walk: Walk, values: Values, shape: Shape, how: Pick<Gap, 'isField'
   });
 }
 
+/** In a Go type, null means no value. Go also writes null for empty bytes, such as an empty value of a Secret. */
+function withoutNull(value: unknown, { type }: Shape): unknown {
+  if (value !== null || type === undefined) return value;
+  return type === 'bytes' ? '' : undefined;
+}
+
 function compare(walk: Walk, values: Values, shape: Shape, isField: boolean): void {
-  const isTyped = shape.type !== undefined;
-  const approved = isTyped ? (values.approved ?? undefined) : values.approved;
-  const given = isTyped ? (values.given ?? undefined) : values.given;
+  const approved = withoutNull(values.approved, shape);
+  const given = withoutNull(values.given, shape);
   if (approved === given || isSameScalar(approved, given, shape)) return;
   const before = walk.gaps.length;
   // An added value is entered, so that each of its parts can be excused. A missing value is one gap.

@@ -202,6 +202,32 @@ describe('a difference', () => {
   }, 60_000);
 });
 
+describe('an entry of a map with an empty value', () => {
+  const CONTROL_PLANE = `${IN_POD}/nodeSelector/node-role.kubernetes.io~1control-plane`;
+
+  it.each<readonly [string, unknown, string, string]>([
+    ['a node selector', DEPLOYMENT, CONTROL_PLANE, ''],
+    ['the selector of a Service', SERVICE, '/spec/selector/canary', ''],
+    ['a label', POD, '/metadata/labels/trusted', ''],
+    ['a ConfigMap', object('v1', 'ConfigMap', { data: { a: 'b' } }), '/data/PASSWORD_FILE', ''],
+    ['a Secret', object('v1', 'Secret', { data: { a: 'YQ==' } }), '/data/password', ''],
+    ['a quota', object('v1', 'ResourceQuota', { spec: { hard: { pods: '9' } } }), '/spec/hard/secrets', '0'],
+  ])('cannot be added to or removed from %s', async (_, manifest, path, value) => {
+    const withEntry = edited(manifest, { [path]: value });
+    expect([
+      await pathsOf(manifest, { [path]: value }),
+      await pathsOf(manifest, { [path]: value }, { old: {} }),
+      await pathsOf(withEntry, { [path]: undefined }),
+      await pathsOf(withEntry, {}),
+    ]).toEqual([[path], [path], [path], []]);
+  });
+
+  it('is a key of a Secret, also if the server writes it as null', async () => {
+    const secret = object('v1', 'Secret', { data: { a: 'YQ==' } });
+    expect(await pathsOf(secret, { '/data': { a: null, b: null } })).toEqual(['/data/b']);
+  });
+});
+
 describe('the stored object', () => {
   const both = (edits: Edits, manifest: unknown = DEPLOYMENT) => compared(manifest, edits, { old: edits });
   const rule = (resource: string, verb: string) => ({
@@ -492,6 +518,13 @@ describe('a Secret', () => {
     );
   });
 
+  it('never shows an annotation, because tools such as kapp copy the values there', async () => {
+    const path = '/metadata/annotations/kapp.k14s.io~1original';
+    expect((await compared(secret, { [path]: '{"data":{"a":"YQ=="}}' })).differences).toEqual([
+      { path, given: '"(hidden)"' },
+    ]);
+  });
+
   it('keeps a stored key only with its stored value', async () => {
     const withValue = (value: string) =>
       pathsOf(secret, { '/data/c': value }, { old: { '/data/c': 'eA==' } });
@@ -621,6 +654,19 @@ describe('a custom kind', () => {
       '',
     ],
     ['must have the default', { '/spec/size': 'large' }, { definition: WIDGETS }, '/spec/size'],
+    [
+      'must not lose a part of a default through an empty object',
+      { '/spec/tls': {} },
+      {
+        definition: edited(WIDGETS, {
+          '/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/tls': {
+            default: { verify: true },
+            properties: { verify: {} },
+          },
+        }),
+      },
+      '/spec/tls/verify',
+    ],
     ['must keep a null in free JSON', { '/spec/free': {} }, { definition: WIDGETS }, '/spec/free/a'],
     [
       'must not repeat a key',
