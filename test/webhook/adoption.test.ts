@@ -88,6 +88,18 @@ describe('a manifest', () => {
     expect(manifestOf(stored, neighbours)['spec']).toEqual(spec);
   });
 
+  it('of a Secret has no annotation that repeats a value', () => {
+    const annotations = {
+      'kapp.k14s.io/original': '{"stringData":{"pin":"42"}}',
+      'example.com/url': 'postgres://shop:hunter2@db',
+      'example.com/encoded': btoa('hunter2'),
+      'example.com/team': 'team-42',
+    };
+    const data = { pin: btoa('42'), password: btoa('hunter2') };
+    const manifest = manifestOf(object('Secret', 'a', { annotations }, { data }), neighbours);
+    expect(Object(manifest['metadata']).annotations).toEqual({ 'example.com/team': 'team-42' });
+  });
+
   it('is read back from its file as it was', () => {
     const reader = openYamlReader(findInstallation().toolchain);
     const manifests = ['no', '0o17', '1e3', ' a\n\tb \n', 'a\u0085b\u2028'].map((text) =>

@@ -14,6 +14,7 @@ import { annotationOf, type Neighbours, nameOf } from './derived.ts';
 export function manifestOf(stored: Members, neighbours: Neighbours): Members {
   const isNoise = (steps: Steps, value: unknown): boolean =>
     isBookkeeping(steps) ||
+    isCopyOfValues(stored, steps, value) ||
     isWrittenLater(stored, steps.join('/'), neighbours) ||
     isFromServer(stored, steps, value);
   const kept = without(contentOf(stored), [], isNoise);
@@ -42,6 +43,25 @@ function isBookkeeping([first, second, key, more]: Steps): boolean {
   if (first !== 'metadata' || second !== 'annotations' || key === undefined || more !== undefined)
     return false;
   return key === LAST_APPLIED || ANNOTATIONS.test(String(key));
+}
+
+/** The annotations in which kapp, Fleet and operators keep the applied object, often compressed, and OpenShift keeps a token. */
+const APPLIED_COPY = /applied|original|token-secret\.value$/;
+/** A shorter value, such as `true`, is part of an annotation by chance. */
+const SHORTEST_VALUE = 6;
+
+/** Whether an annotation of a Secret may hold its values. */
+function isCopyOfValues(stored: Members, [first, second, key]: Steps, text: unknown): boolean {
+  if (first !== 'metadata' || second !== 'annotations' || typeof text !== 'string') return false;
+  if (kindNameOf(stored) !== 'Secret') return false;
+  const values = Object.values(Object(stored['data'])).flatMap((encoded) => [
+    String(encoded),
+    Buffer.from(String(encoded), 'base64').toString(),
+  ]);
+  return (
+    APPLIED_COPY.test(String(key)) ||
+    values.some((value) => value.length >= SHORTEST_VALUE && text.includes(value))
+  );
 }
 
 /** A value that the client stated itself stays, such as a fixed node port. */
