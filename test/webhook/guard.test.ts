@@ -46,6 +46,7 @@ describe('the ways around the webhook', () => {
     ['gate', 'update configmaps', 'warn server'],
     ['gate', 'get configmaps', ''],
     ['gate', 'patch statefulsets@apps', 'warn server, warn exempt'],
+    ['gate', 'patch pods/ephemeralcontainers', 'warn server, warn exempt'],
     ['cni', 'create pods', 'warn exempt'],
     ['shop', 'create pods', ''],
     ['flux-system', 'create serviceaccounts/token', 'warn accounts'],

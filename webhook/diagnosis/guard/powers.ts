@@ -33,7 +33,12 @@ const READ = ['get', 'list', 'watch'];
 const ADMISSION = 'admissionregistration.k8s.io';
 
 const runPods = (namespaces: readonly string[]): readonly Right[] => [
-  { group: '', resources: ['pods', 'replicationcontrollers'], verbs: WRITE, namespaces },
+  {
+    group: '',
+    resources: ['pods', 'pods/ephemeralcontainers', 'replicationcontrollers'],
+    verbs: WRITE,
+    namespaces,
+  },
   {
     group: 'apps',
     resources: ['deployments', 'statefulsets', 'daemonsets', 'replicasets'],
