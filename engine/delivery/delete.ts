@@ -7,6 +7,7 @@ import { denied, passed, recordDenied } from './findings.ts';
 import { isHook, isJob } from './ids.ts';
 import { short } from './situation.ts';
 import { droppedBy, replacedBy, replaces } from './succession.ts';
+import { isInForce, type Timeline } from './timeline.ts';
 import { faultOf, validityOf } from './validity.ts';
 import { byLeastChange, type Match, matchFindings, type Question, type Verdict } from './verdict.ts';
 
@@ -71,7 +72,7 @@ function droppingSets({ request: { id }, situation, intent }: Question) {
     .filter((set) => set.objects.has(id) && validityOf(set, id, situation, intent).is === 'in-force');
   const drops = (set: ApprovedSet): boolean =>
     !set.objects.has(id) &&
-    holders.some((holder) => replaces(set, holder)) &&
+    holders.some((holder) => replaces(set, holder) && mayFollow(set, holder, situation.timeline)) &&
     droppedBy(set, replacedBy(set, situation), situation).includes(id);
   return situation.catalogue.sets.filter(drops).map((set) => {
     // A deliverer that may always roll back also prunes by mistake. So its deletion returns only to the set just before the current one.
@@ -80,4 +81,11 @@ function droppingSets({ request: { id }, situation, intent }: Question) {
       intent.isRollingBack || (intent.mayRollBack && holders.some(({ digest }) => digest === before));
     return { set, validity: validityOf(set, undefined, situation, { mayRollBack }) };
   });
+}
+
+/** A set in force drops only objects of earlier sets. It lacks the objects of later sets because they did not exist yet. */
+function mayFollow(set: ApprovedSet, holder: ApprovedSet, timeline: Timeline): boolean {
+  const [own, other] = [set, holder].map(({ digest }) => timeline.started.get(digest));
+  if (own === undefined || other === undefined || !isInForce(timeline, set.digest)) return true;
+  return own.time > other.time && own.approvedAt > other.approvedAt;
 }

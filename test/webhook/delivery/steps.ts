@@ -404,6 +404,13 @@ describe('a deletion', () => {
     expect(rulesOf(await world.remove(POLICY))).toEqual(['delete']);
   });
 
+  it('is denied if only an earlier set in force lacks the object', async () => {
+    const world = await openWorld();
+    await world.deploy([web(), config('a'), config('b')]);
+    await world.deploy([config('a', '2'), POLICY]);
+    expect(rulesOf(await world.remove(POLICY))).toEqual(['delete']);
+  });
+
   it.each([
     ['a hook', config('hook', '1', { annotations: { 'helm.sh/hook': 'pre-upgrade' } })],
     ['a Job', job()],
