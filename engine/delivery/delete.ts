@@ -35,17 +35,24 @@ export function checkDelete(question: Question): Verdict {
 }
 
 /** Why an object may be deleted although it is wanted: something creates it again, or it only runs once. */
-function whyReplaceable({ request, situation, deliverers }: Question): string | undefined {
+function whyReplaceable({ request, situation, deliverers, intent }: Question): string | undefined {
   const { id, old } = request;
   // The stored object was admitted with this owner, and a deliverer cannot add one.
   if (id.startsWith('/Pod/') && ownerOf(old?.value) !== undefined)
     return 'the controller of this pod replaces it';
   if (deliverers.length === 0) return undefined;
-  const isTransient = situation.catalogue.listing(id).some((set) => {
+  const versions = situation.catalogue.listing(id).flatMap((set) => {
     const object = set.objects.get(id);
-    if (object === undefined || !(isJob(id) || isHook(object))) return false;
-    return validityOf(set, id, situation, { mayRollBack: true }).is !== 'refused';
+    return object === undefined ? [] : [{ set, runsOnce: isJob(id) || isHook(object) }];
   });
+  // An object that was a hook in an earlier set may be a lasting one now.
+  const isLasting = versions.some(
+    ({ set, runsOnce }) => !runsOnce && isInForce(situation.timeline, set.digest),
+  );
+  const mayRollBack = !isLasting || intent.isRollingBack === true;
+  const isTransient = versions.some(
+    ({ set, runsOnce }) => runsOnce && validityOf(set, id, situation, { mayRollBack }).is !== 'refused',
+  );
   return isTransient ? 'a deliverer deletes approved hooks and Jobs in order to run them again' : undefined;
 }
 

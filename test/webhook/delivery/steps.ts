@@ -421,6 +421,13 @@ describe('a deletion', () => {
     expect(rulesOf(await world.remove(thing))).toEqual(['replaceable']);
   });
 
+  it('is denied if only a superseded set has the object as a hook', async () => {
+    const world = await openWorld();
+    await world.deploy([web('1'), config('a', '1', { annotations: { 'helm.sh/hook': 'pre-install' } })]);
+    await world.deploy([web('2'), config('a', '2')]);
+    expect(rulesOf(await world.remove(config('a')))).toEqual(['delete']);
+  });
+
   it('is denied if only the stored object calls itself a hook', async () => {
     const world = await openWorld();
     await world.deploy([config('a')]);
