@@ -58,9 +58,14 @@ export function validityOf(
   if (successor !== undefined) return returnTo(set, successor, situation, intent);
   const late = startFault(set, situation);
   if (late === undefined) return { is: 'start' };
+  if (!wasInForce) return refused(late);
+  // A further record about a running set was never applied. Once it has expired, it is only as new as the record that started the set.
+  const time = timeline.started.get(set.digest)?.approvedAt ?? set.time;
+  const overtaker = successorOf({ ...set, time }, situation);
+  if (overtaker !== undefined) return returnTo(set, overtaker, situation, intent);
   // A set that was left by a rollback may be applied again: it is the newest that people approved.
   const end = endOf(timeline, set.digest);
-  return wasInForce && (end === undefined || isRecent(end.time, situation)) ? { is: 'start' } : refused(late);
+  return end === undefined || isRecent(end.time, situation) ? { is: 'start' } : refused(late);
 }
 
 function strangerFault({ namespaces }: ApprovedSet, id: string): Refusal | undefined {

@@ -236,6 +236,19 @@ describe('a superseded set', () => {
     expect(rulesOf(await world.apply(web('1'), { user: 'gitops' }))).toEqual(['record']);
   });
 
+  it('needs a rollback once a further record, from before its end, has expired', async () => {
+    const world = await openWorld();
+    const first = await world.deploy([web('1')]);
+    await world.publish([web('2')]);
+    await world.publish([web('1')]);
+    await world.tend();
+    await world.apply(web('2'));
+    await world.change(first, 'gone');
+    world.pass(9);
+    const answers = [await world.apply(web('1')), await world.apply(web('1'), { user: 'gitops' })];
+    expect(answers.map(rulesOf)).toEqual([['record'], ['approved', 'rollback']]);
+  });
+
   it('may start again with a newer record', async () => {
     const { world, second } = await upgraded();
     await world.publish([web('1')]);
