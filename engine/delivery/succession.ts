@@ -28,7 +28,7 @@ export function replaces(next: ApprovedSet, earlier: ApprovedSet): boolean {
 }
 
 /** The other sets in force that list an object, each by the record with which it started if that is still known. */
-function inForceWith(
+export function inForceWith(
   id: string,
   set: ApprovedSet,
   { catalogue, timeline }: Situation,

@@ -5,7 +5,7 @@ import { durationMs } from '../context/delivery.ts';
 import { fitsAny } from '../context/names.ts';
 import { partsOf } from './ids.ts';
 import { minuteOf, type Situation, short } from './situation.ts';
-import { idsOf, replacedBy, wantedBy } from './succession.ts';
+import { idsOf, inForceWith, replacedBy, wantedBy } from './succession.ts';
 import { endOf, isInForce } from './timeline.ts';
 
 /** How a record counts. With `start` and `rollback`, the first admitted object brings its set into force. */
@@ -99,7 +99,10 @@ export function successorOf(set: ApprovedSet, situation: Situation): Successor |
   if (end !== undefined && isNewer(end)) return { set: end.by, time: end.time };
   const claims = idsOf(set).flatMap((id) => {
     const claim = timeline.claims.get(id);
-    return claim !== undefined && claim.digest !== wantedBy(set, id) ? [claim] : [];
+    if (claim === undefined || claim.digest === wantedBy(set, id)) return [];
+    // A claim names the set that changed the object last. Later sets may want the same content.
+    const agreeing = inForceWith(id, set, situation).filter((other) => wantedBy(other, id) === claim.digest);
+    return [claim, ...agreeing.flatMap(({ digest }) => timeline.started.get(digest) ?? [])];
   });
   const starts = replacedBy(set, situation).flatMap(({ digest }) => timeline.started.get(digest) ?? []);
   return [...claims, ...starts].filter(isNewer).sort((a, b) => (a.time < b.time ? -1 : 1))[0];

@@ -249,6 +249,15 @@ describe('a superseded set', () => {
     expect(answers.map(rulesOf)).toEqual([['record'], ['approved', 'rollback']]);
   });
 
+  it('cannot change an object that a newer set has left as it was', async () => {
+    const world = await openWorld();
+    await world.deploy([web('1'), POLICY, config('a')]);
+    await world.deploy([config('a', '2')]);
+    await world.apply(config('a'), { user: 'gitops' });
+    await world.deploy([web('2'), POLICY, config('a')]);
+    expect(rulesOf(await world.apply(config('a', '2')))).toEqual(['record']);
+  });
+
   it('may start again with a newer record', async () => {
     const { world, second } = await upgraded();
     await world.publish([web('1')]);
