@@ -7,7 +7,7 @@ import { comparer } from './comparing.ts';
 import { UNAPPROVED } from './events.ts';
 import { type DeliveryFinding, denied, differenceFindings, passed, recordDenied } from './findings.ts';
 import { isInForce } from './timeline.ts';
-import { validityOf } from './validity.ts';
+import { startFault, validityOf } from './validity.ts';
 import { byLeastChange, type Match, matchFindings, type Question, type Verdict } from './verdict.ts';
 
 /** A record that counts, with the comparison of its version of the object. */
@@ -50,10 +50,16 @@ export function checkObject(object: AdmittedObject, question: Question): Verdict
   listing.filter(isCurrent).forEach(add);
   const isExact = ({ validity, differences, kept }: Candidate): boolean =>
     validity.is === 'in-force' && differences.length + kept.length === 0;
-  if (!candidates.some(isExact)) listing.filter((set) => !isCurrent(set)).forEach(add);
+  const current = candidates.find(isExact)?.set;
+  const closer = current === undefined ? [] : closerThan(current, listing, object, question);
+  (current === undefined ? listing.filter((set) => !isCurrent(set)) : closer).forEach(add);
+  const rankOf = ({ set }: Candidate): number => (closer.includes(set) ? 0 : 1);
   candidates.sort(
     (a, b) =>
-      a.differences.length - b.differences.length || a.kept.length - b.kept.length || byLeastChange(a, b),
+      a.differences.length - b.differences.length ||
+      a.kept.length - b.kept.length ||
+      rankOf(a) - rankOf(b) ||
+      byLeastChange(a, b),
   );
   const verdicts = candidates
     .filter(({ differences }) => differences.length === 0)
@@ -69,6 +75,29 @@ export function checkObject(object: AdmittedObject, question: Question): Verdict
   if (meant !== undefined)
     return { findings: [recordDenied(meant.set, meant.refusal)], seen: UNAPPROVED, mayBeStale: true };
   return verdicts[0] ?? { findings: mismatch(candidates, refused, question), seen: UNAPPROVED };
+}
+
+/**
+ * The waiting sets that state more of an object than the set in force does. The set in force also accepts stored values and mutations. A
+ * set that only approves those, such as a variable that a break-glass has added, would otherwise never start.
+ */
+function closerThan(
+  current: ApprovedSet,
+  listing: readonly ApprovedSet[],
+  object: AdmittedObject,
+  question: Question,
+): readonly ApprovedSet[] {
+  const { situation } = question;
+  const { old: _stored, ...request } = question.request;
+  const waiting = listing.filter(
+    (set) =>
+      !situation.timeline.confirmed.has(set.record) &&
+      set.objects.get(request.id)?.digest !== current.objects.get(request.id)?.digest &&
+      startFault(set, situation) === undefined,
+  );
+  const compare = comparer(object, { ...question, request, mutations: [] });
+  const distanceOf = (set: ApprovedSet): number => compare(set)?.differences.length ?? Infinity;
+  return waiting.filter((set) => distanceOf(set) < distanceOf(current));
 }
 
 /** The number of records that do not count and are still compared, to explain a denial. */
