@@ -125,7 +125,7 @@ async function follow(verdict: Verdict, question: Question, frame: AdmitFrame): 
     await frame.timekeeper.commit(situation.environment, () => {
       const latest = questionFor(request, situation.environment, frame);
       const again = checkDelivery(latest);
-      if (again.findings.some(isDenial)) throw overtaken();
+      if (finished(again.findings, latest, frame).some(isDenial)) throw overtaken();
       return effectsOf(again, latest);
     });
   note(verdict.seen, questionFor(request, situation.environment, frame), frame, verdict.isStored);

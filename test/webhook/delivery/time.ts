@@ -121,6 +121,17 @@ describe('the start of a set', () => {
     await expect(end()).rejects.toMatchObject({ code: 'SET_OVERTAKEN' });
   });
 
+  it('is left out, without a refusal, if a newer set starts meanwhile and records are not enforced', async () => {
+    const world = await openWorld({ environment: { enforceRecord: 'warn' } });
+    await world.publish([web('1')]);
+    const newer = await world.publish([web('2')]);
+    const end = await world.beginApply(web('1'));
+    await world.apply(web('2'));
+    await end();
+    const { approval, previous } = await world.apply(web('2'));
+    expect([approval, previous]).toEqual([newer.record, undefined]);
+  });
+
   it('happens by itself for an adopted set', async () => {
     const world = await openWorld();
     await world.publish([web(), POLICY], { application: 'adopted' });
