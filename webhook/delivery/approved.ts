@@ -33,7 +33,8 @@ export function openCatalogues(toolchain: string): Catalogues {
   let isPreparing = false;
   const caches = new Map<string, Cache>();
 
-  async function useIn({ name, kubernetes }: Environment, approvals: Approvals): Promise<void> {
+  /** Puts the sets that need no preparation into use at once. Returns a function that prepares and adds the others. */
+  function useIn({ name, kubernetes }: Environment, approvals: Approvals): () => Promise<void> {
     const sets = approvals.sets.filter(({ environment }) => environment === name);
     const orders = approvals.orders.filter(({ environment }) => environment === name);
     const before = caches.get(name);
@@ -46,11 +47,13 @@ export function openCatalogues(toolchain: string): Catalogues {
       refusal !== undefined || cache.sets.has(digest);
     // Revocations must count even if the new sets take long, or cannot be prepared.
     if (before !== undefined) catalogues.set(name, catalogueOf(sets.filter(isReady), orders, before.sets));
-    for (const set of sets)
-      if (!isReady(set)) cache.sets.set(set.digest, await prepare(set, cache, toolchain));
-    forgetOthers(sets, cache);
-    caches.set(name, cache);
-    catalogues.set(name, catalogueOf(sets, orders, cache.sets));
+    return async () => {
+      for (const set of sets)
+        if (!isReady(set)) cache.sets.set(set.digest, await prepare(set, cache, toolchain));
+      forgetOthers(sets, cache);
+      caches.set(name, cache);
+      catalogues.set(name, catalogueOf(sets, orders, cache.sets));
+    };
   }
 
   return {
@@ -58,7 +61,7 @@ export function openCatalogues(toolchain: string): Catalogues {
     isPreparing: () => isPreparing,
     async use(approvals, environments) {
       isPreparing = true;
-      for (const environment of environments) await useIn(environment, approvals);
+      for (const finish of environments.map((environment) => useIn(environment, approvals))) await finish();
       isPreparing = false;
     },
   };

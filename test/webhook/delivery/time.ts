@@ -2,7 +2,9 @@
 // Sets over time: start, drift, supersession, rollback, revocation, and what replicas and rebuilt clusters know.
 import { describe, expect, it } from '@jest/globals';
 import type { ApprovedSet, Order } from '../../../engine/approved/set.ts';
-import { later } from '../../engine/approved/approved.ts';
+import { findInstallation } from '../../../project/installation.ts';
+import { openCatalogues } from '../../../webhook/delivery/approved.ts';
+import { later, PRODUCTION } from '../../engine/approved/approved.ts';
 import { byHelm, config, job, POLICY, release, web } from './things.ts';
 import { openWorld, rulesOf, UID, type World } from './world.ts';
 
@@ -205,6 +207,20 @@ describe('a set in force', () => {
     await world.tend();
     await world.change(set, {});
     expect((await (await world.replica()).apply(web())).findings[0]?.message).toMatch(/bob revoked it$/);
+  });
+
+  it('is revoked at once, while a set of another environment is still being prepared', async () => {
+    const set = await (await openWorld()).publish([web()]);
+    const catalogues = openCatalogues(findInstallation().toolchain);
+    const environments = [{ ...PRODUCTION, name: 'staging' }, PRODUCTION];
+    await catalogues.use({ sets: [set], orders: [] }, environments);
+    const revoked = { ...set, revoked: { message: 'bob revoked it' } };
+    const preparing = catalogues.use(
+      { sets: [{ ...set, environment: 'staging' }, revoked], orders: [] },
+      environments,
+    );
+    expect(catalogues.of('production').sets).toEqual([revoked]);
+    await preparing;
   });
 
   it('goes on under a second valid record when the first is removed', async () => {
