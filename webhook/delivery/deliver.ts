@@ -42,7 +42,7 @@ export async function deliver(
   if (gate === undefined) return ordinary();
   const target = environmentOf(gate.namespace, await frame.place(gate.namespace), frame.protection);
   if (target === undefined || !isProtected(target))
-    return own === undefined ? { delivery: OPEN_GATE } : ordinary();
+    return own === undefined && request.kind === 'Application' ? { delivery: OPEN_GATE } : ordinary();
   const gated = judgeGate(gate, { request, target }, frame);
   // The target decides alone, so that its break-glass counts. An Application usually lives outside of the environment that it syncs.
   if (gate.isComplete || own === undefined) {

@@ -449,3 +449,22 @@ describe('a deletion', () => {
     expect(rulesOf(await world.remove(pod({}), { user: 'alice' }))).toEqual(['delete']);
   });
 });
+
+describe('a namespace without an environment', () => {
+  const update = async (kind: string, before: object, after: object) => {
+    const thing = { apiVersion: 'argoproj.io/v1alpha1', kind, metadata: { name: 'web' } };
+    const [oldObject, object] = [before, after].map((part) => ({ ...thing, ...part }));
+    return (await openWorld()).send(thing, { operation: 'UPDATE', namespace: 'unmapped', oldObject, object });
+  };
+
+  it('may have an Application that syncs into an unprotected namespace', async () => {
+    const spec = { destination: { namespace: 'other' } };
+    const answer = await update('Application', { spec }, { spec, operation: { sync: {} } });
+    expect(rulesOf(answer)).toEqual(['unprotected']);
+  });
+
+  it('leaves the promotion of a Rollout to the setting "unmapped"', async () => {
+    const promotion = update('Rollout', { spec: { paused: true } }, { spec: { replicas: 9 } });
+    await expect(promotion).rejects.toThrow('the request was not checked');
+  });
+});

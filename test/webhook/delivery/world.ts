@@ -146,7 +146,8 @@ export async function openWorld(options: WorldOptions = {}) {
         kind: 'AdmissionReview',
         request: asked,
       });
-      const delivered = await deliver(parseReview(Buffer.from(body)), environment, frame);
+      const own = asked.namespace === 'unmapped' ? undefined : environment;
+      const delivered = await deliver(parseReview(Buffer.from(body)), own, frame);
       if (delivered === undefined) throw new Error('the request was not checked');
       return async (store: () => void): Promise<Delivery> => {
         if (isForced || delivered.delivery.findings.every(({ result }) => result !== 'fail')) {
