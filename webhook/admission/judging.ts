@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { type Lineage, makerOf, typeOf } from '../../engine/cluster/index.ts';
 import { denies } from '../../engine/decide/finding.ts';
+import { UNCHECKED_APPROVALS } from '../../engine/delivery/findings.ts';
 import type { Change, Decision, Finding, Judge, Judgement, Placement } from '../../engine/index.ts';
 import { type EngineIdentity, statementFor } from '../../engine/review/conclude.ts';
 import { type Answer, answerDecision } from './answer.ts';
@@ -134,8 +135,9 @@ function madeByController(
   return made === undefined ? {} : { madeByController: typeOf(made.value) };
 }
 
-/** Whether an allow rests on nothing but rules that found nothing. */
-const isQuiet = ({ verdict, findings }: Decision): boolean => verdict === 'allow' && findings.length === 0;
+/** Whether an allow rests on nothing but rules that found nothing. The warning about unchecked approvals is the same for every request. */
+const isQuiet = ({ verdict, findings }: Decision): boolean =>
+  verdict === 'allow' && findings.every(({ rule }) => rule === UNCHECKED_APPROVALS.rule);
 
 function concluded(judgement: Judgement, engine: EngineIdentity): Pick<Judged, 'statement' | 'kept'> {
   const kept = judgement.kept?.();

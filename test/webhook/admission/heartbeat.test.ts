@@ -116,6 +116,11 @@ describe('a heartbeat', () => {
     expect(judged({})).not.toHaveProperty('statement');
   });
 
+  it('leaves no record for the warning that approvals are not checked', () => {
+    const findings = [finding({ rule: 'delivery.unchecked', result: 'warn' })];
+    expect(judged({ findings })).not.toHaveProperty('statement');
+  });
+
   it.each([
     { findings: [finding({ result: 'warn' })] },
     { verdict: 'deny', findings: [finding()] },
