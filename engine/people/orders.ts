@@ -40,10 +40,13 @@ const endOf = ({ statement: { predicate } }: Reinstatement | SignedOf<'rollback'
   Math.min(Date.parse(predicate.until), Date.parse(predicate.time) + mostMs);
 
 /** The rules for who must sign a reinstatement. Without any rule, nobody can reinstate. */
-export const reinstateRules = ({ reinstate, approvals = [] }: Environment): readonly ApprovalRule[] =>
-  reinstate === undefined
-    ? approvals
-    : [{ role: 'reinstate', count: reinstate.quorum ?? DEFAULT_REINSTATE_QUORUM, from: reinstate.from }];
+export function reinstateRules({ reinstate, approvals = [] }: Environment): readonly ApprovalRule[] {
+  if (reinstate !== undefined)
+    return [{ role: 'reinstate', count: reinstate.quorum ?? DEFAULT_REINSTATE_QUORUM, from: reinstate.from }];
+  if (approvals.length > 1) return approvals;
+  // One approval means two people, because the requester may not approve. A reinstatement has no requester, and replaces the approvals.
+  return approvals.map((rule) => ({ ...rule, count: Math.max(rule.count, DEFAULT_REINSTATE_QUORUM) }));
+}
 
 /** The rules that these signers leave open, each with the number of signatures that it still needs. Each person fills one place. */
 export function lackingFor(signers: readonly string[], { environment, people }: OrderFrame): ApprovalRule[] {

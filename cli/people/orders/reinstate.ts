@@ -26,7 +26,7 @@ export const reinstate: Verb = {
   details: [
     'Without arguments, the sets are those that the ledger knows as effective. STATEMENT is the file of an earlier signer: this command then',
     'signs the same sets, cluster and end. Without --key or --login nothing is signed.',
-    'The quorum is reinstate of the environment, or else its approvals. countersign approvers shows who can sign.',
+    'The quorum is reinstate of the environment, or else its approvals with at least two people. countersign approvers shows who can sign.',
   ].join('\n'),
   flags: {
     for: {

@@ -69,6 +69,7 @@ describe('a rollback', () => {
 
 describe('a reinstatement', () => {
   const TWO = { reinstate: { from: ['security'] } };
+  const ONE = { reinstate: { from: ['security'], quorum: 1 } };
   const later = { time: at('11') };
 
   it('needs two different people, and ends with the first of their signatures', async () => {
@@ -104,8 +105,13 @@ describe('a reinstatement', () => {
     expect(ordersOf([bob, carol], { approvals: [] })).toEqual([]);
   });
 
+  it('needs two people by default, even if a change needs only one approval', async () => {
+    const [bob, carol] = [await reinstated('bob'), await reinstated('carol', later)];
+    expect([[bob], [bob, carol]].map((files) => ordersOf(files).length)).toEqual([0, 1]);
+  });
+
   it('lasts seven days at most', async () => {
-    expect(ordersOf([await reinstated('bob', { until: '2030-01-01T00:00:00Z' })])).toMatchObject([
+    expect(ordersOf([await reinstated('bob', { until: '2030-01-01T00:00:00Z' })], ONE)).toMatchObject([
       { until: '2026-12-01T10:00:00.000Z' },
     ]);
   });
@@ -113,8 +119,8 @@ describe('a reinstatement', () => {
   it('ends for all earlier signers when one statement is revoked, and can be signed again', async () => {
     const [bob, carol] = [await reinstated('bob'), await reinstated('carol', { time: at('09') })];
     const files = [bob, carol, await revoked('reinstatement', bob)];
-    expect(ordersOf(files)).toEqual([]);
-    expect(ordersOf([...files, await reinstated('carol', { time: at('12') })])).toHaveLength(1);
+    expect(ordersOf(files, ONE)).toEqual([]);
+    expect(ordersOf([...files, await reinstated('carol', { time: at('12') })], ONE)).toHaveLength(1);
   });
 });
 
