@@ -4,6 +4,7 @@ import type { ApprovedSet } from '../approved/set.ts';
 import { type Comparison, compareContent, type Expected } from '../content/index.ts';
 import { ADOPTED } from './situation.ts';
 import type { Question } from './verdict.ts';
+import { widenedList } from './widening.ts';
 
 /**
  * Returns a function that compares an object with its version in a set. It returns undefined for a bundle that proves nothing. Sets that
@@ -13,23 +14,29 @@ export function comparer(
   given: AdmittedObject,
   question: Question,
 ): (set: ApprovedSet) => Comparison | undefined {
-  const { request, situation, mutations, definitions } = question;
+  const { request, situation } = question;
   const known = new Map<Expected, Comparison>();
   return (set) => {
     const expected = situation.catalogue.expected(set, request.id);
     if (expected === undefined) return undefined;
     if (!known.has(expected)) {
-      const { differences, kept } = compareContent(expected, {
-        given,
-        old: request.old,
-        mutations,
-        definitions,
-      });
+      const { differences, kept } = compareWith(expected, given, question);
       const left = differences.length === 0 ? leftovers(given, { set, expected }, question) : [];
       known.set(expected, { differences, kept: [...new Set([...kept, ...left])] });
     }
     return known.get(expected);
   };
+}
+
+/** A list that Argo CD has only widened counts as kept. The request then passes, but the object is not applied yet. */
+function compareWith(expected: Expected, given: AdmittedObject, question: Question): Comparison {
+  const { request, mutations, definitions } = question;
+  const about = { given, old: request.old, mutations, definitions };
+  const comparison = compareContent(expected, about);
+  const list = comparison.differences.length === 0 ? undefined : widenedList(expected, question);
+  if (list === undefined) return comparison;
+  const rest = compareContent(expected, { ...about, mutations: [...mutations, { paths: [list] }] });
+  return { differences: rest.differences, kept: [...rest.kept, list] };
 }
 
 /**

@@ -3,3 +3,4 @@
 import './steps.ts';
 import './time.ts';
 import './ledger.ts';
+import './widening.ts';
