@@ -9,6 +9,7 @@ import { waitFor } from '../process.ts';
 import { snippetOf } from '../script.ts';
 import { pathOf, waitUntilReady } from '../workloads.ts';
 import { APPLICATIONS, type ArgoCd, syncOperation, trackBy, waitForSync } from './argo-cd.ts';
+import { mustKubectl } from './install.ts';
 import {
   drift,
   expectDenialsOnlyTo,
@@ -23,6 +24,23 @@ import {
 import type { Stage } from './stage.ts';
 
 const CONTROLLER = 'argocd-application-controller';
+
+const ROLE_FILE = 'deploy/chart/templates/role.yaml';
+
+/** A role and a binding that change with the greeting. Argo CD widens them before it applies them. */
+const ROLE = `apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: {{ .Release.Name }}}
+rules:
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ .Values.greeting | lower }}], verbs: [get, watch]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: {{ .Release.Name }}}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }}}
+subjects:
+  - {kind: User, name: {{ .Values.greeting | lower }}}
+`;
 
 /** The Application of the page, with the suite's repository. */
 const documented = ({ repository }: Stage): string =>
@@ -50,7 +68,7 @@ export async function automatedSync(stage: Stage): Promise<void> {
   await stage.check(
     'automated sync applies the approved chart, with its hook and a tracking annotation',
     async () => {
-      repository.write({ 'deploy/application.yaml': documented(stage) });
+      repository.write({ 'deploy/application.yaml': documented(stage), [ROLE_FILE]: ROLE });
       const { bundle } = await stage.release('web', from);
       repository.push();
       await must(access, 'POST', APPLICATIONS, parse(documented(stage)));
@@ -65,6 +83,12 @@ export async function automatedSync(stage: Stage): Promise<void> {
     await stage.script.run('change', stage.terminal);
     await stage.waitUntilApplied(join(repository.work, 'change'));
     expectSame('settings', await settingsOf(stage, 'web'), ['Welcome', 'Sale']);
+    const rights = await mustKubectl(access, [
+      'get',
+      'role,rolebinding',
+      '--output=jsonpath={..resourceNames} {..subjects[*].name}',
+    ]);
+    expectSame('names in the role and the binding', rights, '["welcome"] welcome');
     expectDenialsOnlyTo(stage, CONTROLLER);
   });
   await stage.check('self-heal repairs drift', async () => {
@@ -94,13 +118,11 @@ export async function automatedSync(stage: Stage): Promise<void> {
       expectDenialsOnlyTo(stage, CONTROLLER);
     },
   );
-  await stage.check('a revert is released like any other change', async () => {
-    await expectExit(stage, 'git revert --no-edit HEAD', 0);
-    const { bundle } = await stage.release('web', from);
-    repository.push();
-    await wait(bundle);
+  await stage.check('a revert needs a new record, but no new approvals', async () => {
+    await stage.script.run('revert', stage.terminal);
+    await stage.waitUntilApplied(join(repository.work, 'change'));
     expectSame('settings', await settingsOf(stage, 'web'), ['Welcome', 'Sale']);
-    expectSame('denials', stage.denials(), []);
+    expectDenialsOnlyTo(stage, CONTROLLER);
   });
   await must(access, 'DELETE', `${APPLICATIONS}/web`);
 }
@@ -127,7 +149,7 @@ export async function manualSync(stage: Stage, { server }: ArgoCd): Promise<void
     "a person's sync is denied before its approval, and passes after it with a tracking label",
     async () => {
       await trackBy(access, 'label');
-      repository.write({ 'deploy/manual.json': JSON.stringify(application) });
+      repository.write({ [ROLE_FILE]: null, 'deploy/manual.json': JSON.stringify(application) });
       first.commit = repository.push();
       await must(access, 'POST', APPLICATIONS, application);
       expectParts('answer', await sync(first.commit), ['delivery.sync', 'no record approves revision']);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// The checks of Flux's helm-controller. Its HelmRelease `web` lives in the protected namespace, and a Kustomization applies it.
+// The checks of Flux's helm-controller.
 import { join } from 'node:path';
-import { call, must } from '../api.ts';
+import { call, elements, field, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { waitFor } from '../process.ts';
 import { snippetOf } from '../script.ts';
 import { waitUntilReady } from '../workloads.ts';
-import { FLUX_PATHS, reconcile } from './flux.ts';
+import { FLUX, FLUX_PATHS, reconcile } from './flux.ts';
 import { kustomization } from './kustomization.ts';
 import { installed } from './programs.ts';
 import { drift, expectDenialsOnlyTo, expectExit, PATIENCE, settingsOf, VALUES, WEB } from './shop.ts';
@@ -14,7 +14,7 @@ import type { Stage } from './stage.ts';
 
 const RELEASE = '/apis/helm.toolkit.fluxcd.io/v2/namespaces/shop/helmreleases/web';
 
-/** Install, the two scripts of the page, drift repair, and an unapproved commit. */
+/** The HelmRelease of the page. It lives in the protected namespace, and a Kustomization applies it. Its last commit stays denied. */
 export async function helmRelease(stage: Stage): Promise<void> {
   const { access } = stage.cluster;
   const { repository, script, terminal } = stage;
@@ -69,5 +69,45 @@ export async function helmRelease(stage: Stage): Promise<void> {
     ]);
     expectSame('settings', await settingsOf(stage, 'web'), ['Hello', 'Sale']);
     expectSame('denials', stage.denials(), ['helm-controller patch configmaps/web']);
+  });
+}
+
+/** A HelmRelease outside the protected namespace, whose upgrade is denied halfway. */
+export async function remediation(stage: Stage): Promise<void> {
+  const { access } = stage.cluster;
+  const { repository } = stage;
+  const path = `${FLUX_PATHS.helmReleases}/cart`;
+  const quick = { disableWait: true, disableHooks: true };
+  const spec = {
+    ...{ interval: '1h', releaseName: 'cart', targetNamespace: 'shop', storageNamespace: 'shop' },
+    chart: { spec: { chart: 'deploy/chart', sourceRef: { kind: 'GitRepository', name: 'shop' } } },
+    install: quick,
+    upgrade: { ...quick, remediation: { remediateLastFailure: true } },
+  };
+  const release = (values: object): object => ({
+    ...{ apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease' },
+    ...{ metadata: { name: 'cart', namespace: FLUX }, spec: { ...spec, values } },
+  });
+  const approve = (values: object): ReturnType<Stage['release']> => {
+    repository.write({ 'deploy/cart.json': JSON.stringify(release(values)) });
+    return stage.release('cart', ['--from', join(repository.work, 'deploy/cart.json')]);
+  };
+  await stage.check("Flux's remediation rolls back a failed upgrade without a declaration", async () => {
+    const { bundle } = await approve({});
+    await must(access, 'POST', FLUX_PATHS.helmReleases, release({}));
+    await stage.waitUntilApplied(bundle);
+    await approve({ greeting: 'Hi' });
+    await must(access, 'PATCH', path, { spec: { values: { greeting: 'Hi', replicas: 3 } } });
+    const ask = async (): Promise<unknown> =>
+      elements(await must(access, 'GET', path), 'status', 'conditions').find(
+        (one) => field(one, 'type') === 'Remediated',
+      );
+    expectSame(
+      'reason',
+      field(await waitFor('Flux remediates', ask, PATIENCE), 'reason'),
+      'RollbackSucceeded',
+    );
+    expectSame('settings', await settingsOf(stage, 'cart'), ['Hello', 'Sale']);
+    expectSame('denials', stage.denials(), ['helm-controller patch deployments/cart']);
   });
 }

@@ -2,7 +2,7 @@
 // Flux's real controllers deliver to a protected environment, as docs/deliver-flux.md says.
 import { join } from 'node:path';
 import { startFlux } from '../deliverers/flux.ts';
-import { helmRelease } from '../deliverers/helm-release.ts';
+import { helmRelease, remediation } from '../deliverers/helm-release.ts';
 import { applyAndPrune, dailyWork } from '../deliverers/kustomization.ts';
 import { onStage } from '../deliverers/stage.ts';
 import type { PartSetting } from '../part.ts';
@@ -12,7 +12,7 @@ export function run(setting: PartSetting): Promise<void> {
     const place = { repository: stage.repository, directory: join(setting.directory, 'flux') };
     const flux = await startFlux(setting.programs, stage.cluster.access, place);
     try {
-      for (const act of [applyAndPrune, dailyWork, helmRelease]) await act(stage);
+      for (const act of [applyAndPrune, dailyWork, remediation, helmRelease]) await act(stage);
     } finally {
       await flux.stop();
     }

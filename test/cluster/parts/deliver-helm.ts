@@ -21,6 +21,11 @@ async function install(stage: Stage): Promise<void> {
     expectParts('helm', output, ['delivery.candidates', 'batch/Job/shop/web-migrate']);
     expectSame('denials', stage.denials(), ['deploy-job patch jobs/web-migrate']);
   });
+  await stage.check('--create-namespace is denied, although the namespace exists', async () => {
+    const output = await expectExit(stage, 'helm install other deploy/chart --create-namespace', 1);
+    expectParts('helm', output, ['delivery.candidates', '/Namespace//shop']);
+    expectSame('denials', stage.denials(), ['deploy-job patch namespaces/shop']);
+  });
   await stage.check('the approved chart is installed, and its hook runs and is deleted', async () => {
     await stage.script.run('release', stage.terminal);
     await waitUntilReady(stage.cluster.access, WEB, 2);
