@@ -2,6 +2,7 @@
 // The steps that the installation of each deliverer takes.
 import { grant, serviceAccount } from '../accounts.ts';
 import { type Access, call, kubectl } from '../api.ts';
+import { waitFor } from '../process.ts';
 
 /** Runs kubectl and returns its output. Throws unless it succeeded. */
 export async function mustKubectl(access: Access, args: readonly string[], input?: string): Promise<string> {
@@ -14,7 +15,10 @@ export async function mustKubectl(access: Access, args: readonly string[], input
 export async function installDefinitions(admin: Access, paths: readonly string[]): Promise<void> {
   const files = paths.flatMap((path) => ['-f', path]);
   await mustKubectl(admin, ['apply', '--server-side', ...files]);
-  await mustKubectl(admin, ['wait', '--for=condition=Established', '--timeout=50s', ...files]);
+  // kubectl wait fails at once for a definition that has no conditions yet.
+  const isEstablished = async (): Promise<true | undefined> =>
+    (await kubectl(admin, ['wait', '--for=condition=Established', ...files])).code === 0 || undefined;
+  await waitFor('the definitions are established', isEstablished, { patienceMs: 180_000 });
 }
 
 /** Creates a service account that may do everything, as the manifests of Flux and Argo CD do. The namespace is created if it is missing. */

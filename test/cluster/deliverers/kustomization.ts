@@ -2,13 +2,14 @@
 // The checks of Flux's kustomize-controller. Its Kustomization `api` applies the rendered example chart as plain manifests.
 import { join } from 'node:path';
 import { grant, serviceAccount } from '../accounts.ts';
-import { must } from '../api.ts';
+import { field, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
+import { waitFor } from '../process.ts';
 import { waitUntilReady } from '../workloads.ts';
 import { FLUX, FLUX_PATHS, type Readiness, reconcile } from './flux.ts';
 import { mustKubectl } from './install.ts';
 import { installed } from './programs.ts';
-import { drift, expectDenialsOnlyTo, expectExit, settingsOf, WEB, waitForDenials } from './shop.ts';
+import { drift, expectDenialsOnlyTo, expectExit, PATIENCE, settingsOf, WEB, waitForDenials } from './shop.ts';
 import { OPERATOR, type Stage } from './stage.ts';
 
 const API = `${FLUX_PATHS.kustomizations}/api`;
@@ -35,8 +36,14 @@ const approve = (stage: Stage): ReturnType<Stage['release']> =>
 
 /** Pushes the clone, and has Flux reconcile. */
 function push({ cluster, repository }: Stage): Promise<Readiness> {
-  repository.push();
-  return reconcile(cluster.access, API);
+  const revision = `main@sha1:${repository.push()}`;
+  // The controller may see the request before it sees the new artefact.
+  const ask = async (): Promise<Readiness | undefined> => {
+    const readiness = await reconcile(cluster.access, API);
+    const tried = field(await must(cluster.access, 'GET', API), 'status', 'lastAttemptedRevision');
+    return tried === revision ? readiness : undefined;
+  };
+  return waitFor(`Flux has tried ${revision}`, ask, PATIENCE);
 }
 
 async function expectApplied(stage: Stage, settings: readonly unknown[]): Promise<void> {

@@ -5,7 +5,7 @@ import { list } from '../api.ts';
 import { readAuditLog } from '../audit-log.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { installed } from '../deliverers/programs.ts';
-import { expectExit, settingsOf, VALUES, WEB } from '../deliverers/shop.ts';
+import { expectDenialsOnlyTo, expectExit, settingsOf, VALUES, WEB } from '../deliverers/shop.ts';
 import { onStage, type Stage } from '../deliverers/stage.ts';
 import type { PartSetting } from '../part.ts';
 import { waitUntilReady } from '../workloads.ts';
@@ -101,7 +101,8 @@ async function uninstall(stage: Stage): Promise<void> {
     await stage.script.run('uninstall', stage.terminal);
     expectSame('settings', await settingsOf(stage, 'web'), [undefined, undefined]);
     expectSame('Secrets', await list(stage.cluster.access, '/api/v1/namespaces/shop/secrets'), []);
-    expectSame('denials', stage.denials(), []);
+    // The audit log does not mark the dry run of a deletion.
+    expectDenialsOnlyTo(stage, 'deploy-job');
   });
 }
 
