@@ -15,7 +15,7 @@ export const CHANGE_FLAGS: Flags = {
   application: {
     value: 'NAME',
     needs: ['record', 'server'],
-    help: 'application that the objects belong to; its next set replaces this one as a whole',
+    help: 'application that the objects belong to; sets of different applications never replace each other',
   },
   revision: {
     value: 'TEXT',

@@ -14,7 +14,7 @@ export const idsOf = (set: ApprovedSet): readonly string[] => [...set.objects.ke
 
 /**
  * Whether a set is a version of the same application as an earlier one, and so ends it as a whole. Approvers do not sign the name of an
- * application. A name can therefore keep sets apart, but it never joins sets that share no object.
+ * application. A name can therefore keep sets apart, but it never joins them.
  */
 export function replaces(next: ApprovedSet, earlier: ApprovedSet): boolean {
   if (next.digest === earlier.digest || next.application !== earlier.application) return false;
@@ -22,9 +22,8 @@ export function replaces(next: ApprovedSet, earlier: ApprovedSet): boolean {
   const isShared = (id: string): boolean => wantedBy(next, id) !== undefined;
   const shared = ids.filter(isShared).length;
   if (shared === 0) return false;
-  if (next.application !== undefined && next.application !== ADOPTED) return true;
   const workloads = ids.filter(isWorkload);
-  return workloads.length > 0 && workloads.every(isShared) ? true : shared * 2 >= ids.length;
+  return shared * 2 >= ids.length || (workloads.length > 0 && workloads.every(isShared));
 }
 
 /** The other sets in force that list an object, each by the record with which it started if that is still known. */

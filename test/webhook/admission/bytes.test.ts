@@ -7,7 +7,8 @@ import { describe, expect, it } from '@jest/globals';
 import { canonicalText } from '../../../engine/record/canonical.ts';
 import { openJudge } from '../../../engine/review/index.ts';
 import { renderReview } from '../../../webhook/admission/answer.ts';
-import { judgeBody } from '../../../webhook/admission/judging.ts';
+import { judgedOf, judgeReview } from '../../../webhook/admission/judging.ts';
+import { parseReview } from '../../../webhook/admission/review.ts';
 import { admissionReviews } from '../../bench/reviews.ts';
 import { policyOf } from '../../engine/judge.ts';
 import { ID, NOW } from '../harness.ts';
@@ -35,7 +36,12 @@ describe('an answer and its statement', () => {
 
   it('are canonical, and the same bytes in every version', () => {
     const texts = BODIES.map((body) => {
-      const { review, answer, statement } = judgeBody(Buffer.from(body), frame, { time: NOW, id: ID });
+      // The input of version 0.1.0 had no `context.actor`, and neither has the replay of an input that it stored.
+      const parsed = parseReview(Buffer.from(body));
+      const { user: _user, ...change } = parsed.change;
+      const asked = { ...parsed, change };
+      const judgement = judgeReview(asked, frame.judge, { time: NOW, id: ID });
+      const { review, answer, statement } = judgedOf(asked, judgement, frame.engine);
       if (statement === undefined) return renderReview(review.uid, answer);
       expect(statement).toBe(canonicalText(JSON.parse(statement)));
       return `${renderReview(review.uid, answer, '7')}\n${statement.replace(/"kubernetes":"[^"]+"/, '')}`;

@@ -374,10 +374,10 @@ describe('a deletion', () => {
     expect(rulesOf(await world.remove(POLICY))).toEqual(['delete']);
   });
 
-  it('is denied if a set only has the name of the application, and none of its objects', async () => {
+  it('is denied if a set only has the name of the application, and few of its objects', async () => {
     const world = await openWorld();
-    await world.deploy([web(), POLICY], { application: 'a' });
-    await world.deploy([config('other')], { application: 'a' });
+    await world.deploy([web(), POLICY, config('a')], { application: 'a' });
+    await world.deploy([config('a', '2')], { application: 'a' });
     expect(rulesOf(await world.remove(POLICY))).toEqual(['delete']);
   });
 
