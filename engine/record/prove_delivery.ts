@@ -33,7 +33,7 @@ export function proveDelivery(
       : [`not about ${JSON.stringify(environment)}`]),
   ];
   const about = names.map((name) => JSON.stringify(name)).join(', ') || 'no environment';
-  const type = textAt(statement, 'predicateType')?.split('/').at(-2);
+  const [type] = String(textAt(statement, 'predicateType')).split('/').slice(-2);
   return [
     { name: 'signature', holds: true, detail: `signed by key ${JSON.stringify(keyName)}` },
     { name: 'ledger', holds: true, detail: `entry ${logIndex} of a trusted log` },
@@ -44,7 +44,7 @@ export function proveDelivery(
     },
     ...[...new Set(setsIn(statement))].map((set) => ({ name: 'set', holds: true, detail: `sha256:${set}` })),
     {
-      name: type ?? 'statement',
+      name: String(type),
       holds: outcome !== undefined,
       detail:
         outcome === undefined

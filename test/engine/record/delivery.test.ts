@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reading and proving the statements that a webhook writes besides its decisions.
+import { afterAll, describe, expect, it } from '@jest/globals';
+import { readSigner, signStatement } from '../../../attest/index.ts';
+import type { JsonValue } from '../../../engine/manifest/index.ts';
+import { DELIVERY_TYPES } from '../../../engine/record/delivery.ts';
+import { type Gap, gapStatement, joinGaps } from '../../../engine/record/gap.ts';
+import { outcomeOf } from '../../../engine/record/outcome.ts';
+import { proveDelivery } from '../../../engine/record/prove_delivery.ts';
+import { summaryOf } from '../../../engine/record/summary.ts';
+import { trustOf } from '../../../project/people/standing.ts';
+import { keyOf, NOW, openApprover, pairOf } from '../approved/approved.ts';
+
+const SET = 'a'.repeat(64);
+const time = (minute: number): string => `2026-11-24T11:${minute}:00.000Z`;
+const GAP: Gap = {
+  time: time(50),
+  cause: 'missing',
+  from: time(10),
+  environments: ['production'],
+  configuration: 'c',
+};
+
+const statementOf = (type: keyof typeof DELIVERY_TYPES, predicate: object) => ({
+  _type: 'https://in-toto.io/Statement/v1',
+  subject: [{ name: 'set.txt', digest: { sha256: SET } }],
+  predicateType: DELIVERY_TYPES[type],
+  predicate,
+});
+const APPLIED = statementOf('applied', { environment: 'production', time: time(20), status: 'complete' });
+
+describe('the outcome of a statement', () => {
+  const events = [{ kind: 'started', how: 'applied', set: SET }, { kind: 'seen' }, { kind: 'seen' }, {}];
+
+  it.each([
+    [APPLIED, 'complete'],
+    [
+      statementOf('applied', { status: 'partial', counts: { missing: 2, extra: 0 }, cluster: { uid: 'u' } }),
+      'partial (2 missing), in cluster "u"',
+    ],
+    [
+      statementOf('delivery-event', { events, cluster: { name: 'eu-1' } }),
+      'started (applied), seen, in cluster "eu-1"',
+    ],
+    [statementOf('delivery-event', { snapshot: {} }), 'a snapshot of the sets in force'],
+    [statementOf('coverage-gap', GAP), `the webhook configuration was missing since ${time(10)}`],
+    [
+      statementOf('coverage-gap', { time: time(50), cause: 'records-lost', from: time(10), to: time(20), records: 3, cluster: 'eu-1' }),
+      `records of derived admissions were lost (3) between ${time(10)} and ${time(20)}, in cluster "eu-1"`,
+    ],
+    [statementOf('applied', {}), undefined],
+    [statementOf('delivery-event', {}), undefined],
+    [statementOf('coverage-gap', {}), undefined],
+    [{ predicateType: 'other' }, undefined],
+  ])('is told in a few words (%#)', (statement, outcome) => {
+    expect(outcomeOf(statement)).toBe(outcome);
+  });
+
+  it('is in its summary, with its environment', () => {
+    const summaries = [APPLIED, statementOf('applied', {})].map((one) =>
+      summaryOf(Buffer.from(JSON.stringify(one))),
+    );
+    expect(summaries.map(({ environment, outcome }) => [environment, outcome])).toEqual([
+      ['production', 'complete'],
+      [undefined, undefined],
+    ]);
+  });
+});
+
+describe('the proof of such a statement', () => {
+  const { ledger, project, close } = openApprover();
+  afterAll(close);
+
+  /** The checks that fail. */
+  async function faultsOf(
+    text: string,
+    environments: JsonValue = ['*'],
+    wanted: { environment?: string } = {},
+    key = 'ci',
+  ) {
+    const signer = readSigner(pairOf(key).privateKeyPem);
+    const bundle = await ledger.append(await signStatement(Buffer.from(text), signer), signer);
+    const trust = trustOf({ ...project, trust: { ...project.trust, keys: [keyOf('ci', { environments })] } });
+    const checks = proveDelivery(Buffer.from(JSON.stringify(bundle)), trust, { at: NOW, ...wanted });
+    return checks.filter(({ holds }) => !holds).map(({ name }) => name);
+  }
+  const applied = JSON.stringify(APPLIED);
+
+  it('holds for a key that is trusted in its environment', async () => {
+    const events = JSON.stringify(
+      statementOf('delivery-event', { environment: 'production', events: [{ kind: 'seen' }] }),
+    );
+    for (const text of [applied, events, gapStatement(GAP)])
+      expect(await faultsOf(text, ['production'], { environment: 'production' })).toEqual([]);
+  });
+
+  it('fails for another key, a key of another environment, and another environment than the expected one', async () => {
+    expect(await faultsOf(applied, ['*'], {}, 'bob')).toEqual(['signature and ledger']);
+    expect(await faultsOf(applied, ['staging'])).toEqual(['environment']);
+    expect(await faultsOf(applied, ['*'], { environment: 'staging' })).toEqual(['environment']);
+  });
+
+  it('fails for a statement without an environment or a status', async () => {
+    expect(await faultsOf(JSON.stringify(statementOf('applied', {})), ['production'])).toEqual([
+      'environment',
+      'applied',
+    ]);
+  });
+});
+
+describe('the statements of several replicas about gaps', () => {
+  const joined = (...gaps: Partial<Gap>[]) =>
+    joinGaps(gaps.map((gap, index) => ({ gap: { ...GAP, ...gap }, sources: [index] }))).map(
+      ({ gap, sources }) => [...[gap.cause, gap.from, gap.to, gap.environments], sources],
+    );
+
+  it('are one gap if their times overlap, with the worst cause and the whole time', () => {
+    const first = { cause: 'altered', to: time(20) } as const;
+    const second = { from: time(15), to: time(25), environments: ['staging'] };
+    expect(joined({ cause: 'off' }, first, second)).toEqual([
+      ['missing', time(10), time(25), ['production', 'staging'], [1, 2, 0]],
+    ]);
+  });
+
+  it('stay apart if one has ended before the other, or if they are about lost records', () => {
+    const { configuration: _name, ...lost } = GAP;
+    expect(joined({ from: time(30), to: time(35) }, { to: time(20) })).toHaveLength(2);
+    expect(joinGaps([lost, lost].map((gap) => ({ gap, sources: [] })))).toHaveLength(2);
+  });
+
+  it('are one open gap while none has an end', () => {
+    expect(joined({}, { from: time(15) })).toEqual([
+      ['missing', time(10), undefined, ['production'], [0, 1]],
+    ]);
+  });
+});
