@@ -6,7 +6,7 @@ import type { Delivery } from './outcome.ts';
 import { ADOPTED, type Situation } from './situation.ts';
 import { replacedBy, startEvents } from './succession.ts';
 import { isInForce, nextTime } from './timeline.ts';
-import { faultOf, startFault, successorOf, validityOf } from './validity.ts';
+import { faultOf, isCurrent, startFault, successorOf, validityOf } from './validity.ts';
 import type { Match, Question, Verdict } from './verdict.ts';
 
 /** The events that other replicas must know before the request is answered. A dry run has them only for what is stored already. */
@@ -89,7 +89,7 @@ function reinstatement(
   const { catalogue, timeline, now } = situation;
   const orders = catalogue.orders
     .filter((order) => order.kind === 'reinstate')
-    .filter((order) => order.clusterUid === clusterUid && now.getTime() < Date.parse(order.until));
+    .filter((order) => order.clusterUid === clusterUid && isCurrent(order, now));
   if (orders.length === 0) return undefined;
   if (timeline.enrolled === undefined) return [{ kind: 'enrolled', time }];
   const isDue = (set: ApprovedSet): boolean =>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a record counts now: its set is in force, may start, may be rolled back to, or none of these.
-import type { ApprovedSet, Refusal } from '../approved/set.ts';
+import type { ApprovedSet, Order, Refusal } from '../approved/set.ts';
 import { durationMs } from '../context/delivery.ts';
 import { fitsAny } from '../context/names.ts';
 import { partsOf } from './ids.ts';
@@ -145,6 +145,9 @@ const isRollbackSigned = (set: ApprovedSet, endedAt: string, { catalogue, now }:
       order.kind === 'rollback' &&
       order.set === set.digest &&
       Date.parse(order.time) >= Date.parse(endedAt) &&
-      Date.parse(order.time) <= now.getTime() + SKEW_MS &&
-      now.getTime() < Date.parse(order.until),
+      isCurrent(order, now),
   );
+
+/** Whether a signed order has begun and not ended. An order that is dated in the future would otherwise last longer than it may. */
+export const isCurrent = ({ time, until }: Order, now: Date): boolean =>
+  Date.parse(time) <= now.getTime() + SKEW_MS && now.getTime() < Date.parse(until);

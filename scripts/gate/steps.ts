@@ -36,9 +36,10 @@ export const CORE: readonly Step[] = [
 const BUILDS = ['test/cluster/go.ts'];
 
 const CLUSTER = ['webhook', 'test/cluster'];
+const DELIVERY = ['engine/delivery', 'webhook/delivery', 'test/cluster/delivery'];
 
 export const SUITES: readonly Suite[] = [
-  // The three suites with a cluster share one build of Kubernetes, which takes most of their time. The first one to run pays for it.
+  // The suites with a cluster share one build of Kubernetes, which takes most of their time. The first one to run pays for it.
   {
     name: 'cluster: admission and switching on',
     command: npm('test:cluster', '--', 'admission', 'healing', 'namespaces', 'rollout', 'day'),
@@ -58,39 +59,24 @@ export const SUITES: readonly Suite[] = [
     minutes: 20,
   },
   {
-    name: 'cluster-delivery',
-    command: npm('test:cluster', '--', 'actors', 'content', 'adopt', 'sources', 'wait', 'emergency'),
+    name: 'cluster: approved content, and a week of life',
+    command: npm('test:cluster', '--', 'delivery', 'actors', 'content', 'week'),
+    about: [...DELIVERY, 'engine/actor', 'engine/content', 'webhook/owners', 'docs/delivery.md'],
+    minutes: 20,
+  },
+  {
+    name: 'cluster: from the pipeline to the cluster',
+    command: npm('test:cluster', '--', 'adopt', 'sources', 'wait'),
     about: [
-      ...CLUSTER,
-      'engine/actor',
-      'engine/content',
-      'engine/delivery',
-      'cli/audit',
-      'docs/actors.md',
-      'cli/people',
-      'engine/people',
-      'docs/bootstrap.md',
-      'docs/break-glass.md',
-      'docs/statements.md',
-      'engine/approved',
-      'cli/adopt',
-      'docs/changes.md',
-      'attest/oci',
-      'project/changes',
-      'project/released',
-      'cli/publish',
-      'docs/publish.md',
-      'engine/gitops',
-      'cli/wait',
-      'docs/wait.md',
-      'docs/argo-gates.md',
+      ...['engine/approved', 'engine/gitops', 'project/changes', 'project/released', 'webhook/sources'],
+      ...['cli/adopt', 'cli/publish', 'cli/wait', 'docs/changes.md', 'docs/publish.md', 'docs/wait.md'],
     ],
     minutes: 20,
   },
   {
-    name: 'cluster: the way of a change, and a week of life',
-    command: npm('test:cluster', '--', 'delivery', 'week'),
-    about: [...CLUSTER, 'engine/delivery', 'engine/approved', 'docs/delivery.md'],
+    name: 'cluster: emergencies and disasters',
+    command: npm('test:cluster', '--', 'emergency'),
+    about: [...DELIVERY, 'cli/people', 'docs/bootstrap.md', 'docs/break-glass.md', 'docs/statements.md'],
     minutes: 20,
   },
   {

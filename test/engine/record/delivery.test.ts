@@ -45,7 +45,14 @@ describe('the outcome of a statement', () => {
     [statementOf('delivery-event', { snapshot: {} }), 'a snapshot of the sets in force'],
     [statementOf('coverage-gap', GAP), `the webhook configuration was missing since ${time(10)}`],
     [
-      statementOf('coverage-gap', { time: time(50), cause: 'records-lost', from: time(10), to: time(20), records: 3, cluster: 'eu-1' }),
+      statementOf('coverage-gap', {
+        time: time(50),
+        cause: 'records-lost',
+        from: time(10),
+        to: time(20),
+        records: 3,
+        cluster: 'eu-1',
+      }),
       `records of derived admissions were lost (3) between ${time(10)} and ${time(20)}, in cluster "eu-1"`,
     ],
     [statementOf('applied', {}), undefined],

@@ -445,6 +445,15 @@ describe('replicas and clusters', () => {
     expect([await rules('1'), await rules('2')]).toEqual([['record'], ['approved']]);
   });
 
+  it('a reinstatement that is dated in the future does not count yet', async () => {
+    const world = await openWorld();
+    const set = await world.publish([web()]);
+    world.pass(9);
+    await world.order({ ...reinstate([set], UID, world), time: later(1, world.time).toISOString() });
+    await world.tend();
+    expect(rulesOf(await world.apply(web()))).toEqual(['record']);
+  });
+
   it('a reinstatement does not undo a newer set', async () => {
     const world = await openWorld();
     const older = await world.publish([web('1')]);
