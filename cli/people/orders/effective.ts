@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads from the webhook's ledger which sets were effective in the cluster that was lost.
+// Reads from the webhook's ledger which sets were in force in the cluster that was lost.
 import { join } from 'node:path';
 import { type EffectiveSets, effectiveSets } from '../../../project/ledger/timeline.ts';
 import { trustOf as projectTrust } from '../../../project/people/standing.ts';
@@ -11,7 +11,7 @@ import type { SigningContext } from '../signing.ts';
 import type { NamedSet } from './named.ts';
 
 /**
- * The sets that are effective in another cluster than the new one. Only entries by the keys of the webhook count.
+ * The sets that are in force in another cluster than the new one. Only entries by the keys of the webhook count.
  * @throws {UsageError} if the ledger knows no such cluster, or several
  */
 export async function effectiveIn(
@@ -29,14 +29,14 @@ export async function effectiveIn(
   const [lost, second] = known.filter((one) => from === undefined || idOf(one) === from);
   if (lost !== undefined && second === undefined) {
     io.err(
-      `note: these sets were effective in the cluster ${oneLine(idOf(lost))}, last changed at ${lost.latest}\n`,
+      `note: these sets were in force in the cluster ${oneLine(idOf(lost))}, last changed at ${lost.latest}\n`,
     );
-    return lost.sets.map(({ set, since }) => ({ digest: set, summary: `effective since ${since}` }));
+    return lost.sets.map(({ set, since }) => ({ digest: set, summary: `in force since ${since}` }));
   }
   const name = JSON.stringify(environment.name);
   if (known.length === 0)
     throw new UsageError(
-      `the ledger knows no effective set of ${name} in another cluster`,
+      `the ledger knows no set of ${name} that is in force in another cluster`,
       "name the webhook's ledger with --state or --ledger and its trust file with --trust, or give the change bundles as arguments",
     );
   throw new UsageError(

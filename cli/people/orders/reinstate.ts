@@ -24,7 +24,7 @@ export const reinstate: Verb = {
     'Allows approved sets to be applied in a rebuilt cluster, or after the ledger was lost. A quorum of people must sign.',
   positionals: '[BUNDLE…|RECORD…|sha256:…|STATEMENT]',
   details: [
-    'Without arguments, the sets are those that the ledger knows as effective. STATEMENT is the file of an earlier signer: this command then',
+    'Without arguments, the sets are those that the ledger knows to be in force. STATEMENT is the file of an earlier signer: this command then',
     'signs the same sets, cluster and end. Without --key or --login nothing is signed.',
     'The quorum is reinstate of the environment, or else its approvals with at least two people. countersign approvers shows who can sign.',
   ].join('\n'),

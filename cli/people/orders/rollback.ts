@@ -11,7 +11,7 @@ import { approvedSetNamed, lineOf, subjectOf } from './named.ts';
 export const rollback: Verb = {
   name: 'rollback',
   summary:
-    'Allows an environment to return to a set that was effective there before. One signature is enough.',
+    'Allows an environment to return to a set that was in force there before. One signature is enough.',
   positionals: 'BUNDLE|RECORD|sha256:…',
   details: [
     'This command applies nothing. Publish the statement, then apply the old objects within startWithin of the environment. The set must have',

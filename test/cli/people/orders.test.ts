@@ -71,7 +71,7 @@ describe('statements about approved sets', () => {
     [['reinstate', bundle, '--for', '8d', ...ENV], '--for is longer than 7 days'],
     [
       ['reinstate', '--cluster-uid', UID, '--state', shop.path('state'), ...ENV],
-      'the ledger knows no effective set of "production" in another cluster',
+      'the ledger knows no set of "production" that is in force in another cluster',
     ],
   ])('refuse wrong arguments and write nothing (%#)', async (argv, message) => {
     const before = readdirSync(shop.path('signed'));

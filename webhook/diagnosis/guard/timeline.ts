@@ -10,7 +10,7 @@ export function timelineOf(pods: readonly unknown[], { ledger }: Project): reado
   if ((ledgerOf(pods) ?? ledger?.url) !== undefined) return [ok(`${pods.length} replicas share one ledger`)];
   return [
     fail(
-      `${pods.length} replicas have separate ledgers, so they disagree about which sets are effective`,
+      `${pods.length} replicas have separate ledgers, so they disagree about which sets are in force`,
       'use one ledger in PostgreSQL (postgres.url in the chart), or one replica',
     ),
   ];
