@@ -12,6 +12,9 @@ export function partsOf(id: string): { group: string; kind: string; namespace: s
 
 export const isNamespace = (id: string): boolean => id.startsWith('/Namespace//');
 
+export const isDefinition = (id: string): boolean =>
+  id.startsWith('apiextensions.k8s.io/CustomResourceDefinition//');
+
 export const isJob = (id: string): boolean => id.startsWith('batch/Job/');
 
 const WORKLOAD =
@@ -22,6 +25,15 @@ export const isWorkload = (id: string): boolean => WORKLOAD.test(id);
 
 /** The parsed form of an approved object. */
 export const parsed = ({ json }: ApprovedObject): unknown => parseJson(Buffer.from(json).toString('utf8'));
+
+/** Recognises the objects that Kubernetes deletes together with a Namespace or a definition. Undefined for every other object. */
+export function contentsOf(id: string, object: ApprovedObject): ((other: string) => boolean) | undefined {
+  if (isNamespace(id)) return (other) => partsOf(other).namespace === partsOf(id).name;
+  if (!isDefinition(id)) return undefined;
+  const definition = parsed(object);
+  const prefix = `${textAt(definition, 'spec', 'group')}/${textAt(definition, 'spec', 'names', 'kind')}/`;
+  return (other) => other.startsWith(prefix);
+}
 
 const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
 const hooks = new WeakMap<ApprovedObject, boolean>();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What happens to the sets in force when another set starts.
-import type { ApprovedSet } from '../approved/set.ts';
+import type { ApprovedObject, ApprovedSet } from '../approved/set.ts';
 import { type DeliveryEvent, type Digests, GONE, type Start } from './events.ts';
-import { isNamespace, isWorkload, partsOf } from './ids.ts';
+import { contentsOf, isNamespace, isWorkload } from './ids.ts';
 import { ADOPTED, type Situation } from './situation.ts';
 import { isInForce, nextTime } from './timeline.ts';
 
@@ -50,7 +50,10 @@ export function replacedBy(set: ApprovedSet, situation: Situation): readonly App
   return [...distinct.values()].filter((earlier) => replaces(set, earlier));
 }
 
-/** The objects of the ended sets that a set no longer has. An object stays if another application still has it, or has changed it since. */
+/**
+ * The objects of the ended sets that a set no longer has. An object stays if another application still has it, or has changed it since.
+ * A Namespace or a CustomResourceDefinition stays while approved objects would be deleted with it.
+ */
 export function droppedBy(
   set: ApprovedSet,
   ended: readonly ApprovedSet[],
@@ -61,31 +64,25 @@ export function droppedBy(
     inForceWith(id, set, situation).some(
       (other) => !isEnded(other) && other.application !== ADOPTED && wantedBy(other, id) === digest,
     );
-  const dropped = ended.flatMap(({ objects }) =>
-    [...objects]
+  const dropped = new Map(
+    ended
+      .flatMap(({ objects }) => [...objects])
       .filter(([id]) => wantedBy(set, id) === undefined)
       .filter(
         ([id, { digest }]) => situation.timeline.claims.get(id)?.digest === digest && !isNeeded(id, digest),
-      )
+      ),
+  );
+  const staying = (): readonly string[] => [
+    ...[...situation.timeline.claims]
+      .filter(([id, { digest }]) => digest !== GONE && !dropped.has(id) && !set.deletes.has(id))
       .map(([id]) => id),
-  );
-  const all = new Set(dropped);
-  return [...all].filter((id) => !isNamespace(id) || isEmptied(partsOf(id).name, all, set, situation));
-}
-
-/** Whether no approved object stays in a namespace. Deleting a Namespace deletes everything in it. */
-function isEmptied(
-  namespace: string,
-  dropped: ReadonlySet<string>,
-  set: ApprovedSet,
-  { timeline }: Situation,
-): boolean {
-  const staying = [...timeline.claims].filter(
-    ([id, { digest }]) => digest !== GONE && !dropped.has(id) && !set.deletes.has(id),
-  );
-  return ![...staying.map(([id]) => id), ...set.objects.keys()].some(
-    (id) => partsOf(id).namespace === namespace,
-  );
+    ...set.objects.keys(),
+  ];
+  const takesNothingAlong = ([id, object]: readonly [string, ApprovedObject]): boolean => {
+    const isInside = contentsOf(id, object);
+    return isInside === undefined || !staying().some(isInside);
+  };
+  return [...dropped].filter(takesNothingAlong).map(([id]) => id);
 }
 
 /** The events with which a set comes into force. `started` is the last one, so that an interrupted start can be repeated. */

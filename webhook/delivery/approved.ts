@@ -4,7 +4,7 @@ import type { Approvals, ApprovedObject, ApprovedSet } from '../../engine/approv
 import { type Expected, expectObjects } from '../../engine/content/index.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { type Catalogue, catalogueOf } from '../../engine/delivery/catalogue.ts';
-import { partsOf } from '../../engine/delivery/ids.ts';
+import { isDefinition, partsOf } from '../../engine/delivery/ids.ts';
 
 /** The catalogues of a server's environments. */
 export interface Catalogues {
@@ -67,8 +67,6 @@ export function openCatalogues(toolchain: string): Catalogues {
   };
 }
 
-const DEFINITION = 'apiextensions.k8s.io/CustomResourceDefinition//';
-
 /**
  * Prepares the objects of a set. A custom object is never shared if its set defines its kind: the defaults in a set that nobody has
  * approved would otherwise change the meaning of an approved one.
@@ -78,13 +76,12 @@ async function prepare(
   { kubernetes, shared }: Cache,
   toolchain: string,
 ): Promise<Prepared> {
-  const definitions = [...objects.keys()].filter((id) => id.startsWith(DEFINITION));
+  const definitions = [...objects.keys()].filter(isDefinition);
   const groups = new Set(definitions.map((id) => partsOf(id).name.replace(/^[^.]*\./, '')));
   const prepared = new Map<string, Expected>();
   const fresh: (readonly [string, ApprovedObject])[] = [];
   for (const [id, object] of objects) {
-    const known =
-      id.startsWith(DEFINITION) || groups.has(partsOf(id).group) ? undefined : shared.get(object.digest);
+    const known = isDefinition(id) || groups.has(partsOf(id).group) ? undefined : shared.get(object.digest);
     if (known === undefined) fresh.push([id, object]);
     else prepared.set(id, known);
   }

@@ -7,7 +7,7 @@ import { DELIVERY_TYPES } from '../../../engine/record/delivery.ts';
 import { type Gap, gapStatement, joinGaps } from '../../../engine/record/gap.ts';
 import { outcomeOf } from '../../../engine/record/outcome.ts';
 import { proveDelivery } from '../../../engine/record/prove_delivery.ts';
-import { summaryOf } from '../../../engine/record/summary.ts';
+import { summaryOf, termsOf } from '../../../engine/record/summary.ts';
 import { trustOf } from '../../../project/people/standing.ts';
 import { keyOf, NOW, openApprover, pairOf } from '../approved/approved.ts';
 
@@ -61,6 +61,16 @@ describe('the outcome of a statement', () => {
     [{ predicateType: 'other' }, undefined],
   ])('is told in a few words (%#)', (statement, outcome) => {
     expect(outcomeOf(statement)).toBe(outcome);
+  });
+
+  it('is found by its environment, its set and its record, and is always retained', () => {
+    const statement = statementOf('applied', { environment: 'production', record: { sha256: 'b' } });
+    expect(
+      termsOf(Buffer.from(JSON.stringify(statement))).terms.map(({ name, value }) => `${name} ${value}`),
+    ).toEqual([
+      ...[`type ${DELIVERY_TYPES.applied}`, 'environment production', `artefact ${SET}`],
+      ...['approval b', `set ${SET}`, 'retained always'],
+    ]);
   });
 
   it('is in its summary, with its environment', () => {

@@ -397,6 +397,32 @@ describe('a deletion', () => {
     expect(rulesOf(await world.remove(namespace))).toEqual(['delete']);
   });
 
+  it.each([
+    ['Widget', ['delete']],
+    ['Gadget', ['approved']],
+  ])('of a dropped definition of Widget, while another set has a %s, gives %j', async (kind, rules) => {
+    const world = await openWorld();
+    const definition = {
+      ...{
+        apiVersion: 'apiextensions.k8s.io/v1',
+        kind: 'CustomResourceDefinition',
+        metadata: { name: 'widgets.example.com' },
+      },
+      spec: { group: 'example.com', scope: 'Namespaced', names: { kind: 'Widget', plural: 'widgets' } },
+    };
+    const id = 'apiextensions.k8s.io/CustomResourceDefinition//widgets.example.com';
+    await world.deploy([{ ...config('a'), apiVersion: 'example.com/v1', kind }]);
+    await world.publish([definition, web()]);
+    await world.apply(web());
+    await world.deploy([web('2')]);
+    const answer = await world.send(definition, {
+      operation: 'DELETE',
+      oldObject: definition,
+      namespace: '',
+    });
+    expect([rulesOf(answer), JSON.stringify(answer).includes(id)]).toEqual([rules, rules[0] === 'delete']);
+  });
+
   it('is denied after a small fix that has only one of many objects', async () => {
     const world = await openWorld();
     await world.deploy([web(), POLICY, config('a')]);
