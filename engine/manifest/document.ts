@@ -195,6 +195,7 @@ const OWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
         'statements',
         'waivers',
       ],
+      ...['exemptions', 'inventory', 'deliverers', 'derived', 'recordSources', 'webhookKeys', 'clusters'],
     ]),
   ],
   ['Trust', new Set(['apiVersion', 'kind', 'keys', 'identities', 'logs'])],
