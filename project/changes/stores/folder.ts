@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A folder as a store. Besides published items, it may hold what people copied there: bundles as folders or archives, and statements.
-import { existsSync, mkdirSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../engine/index.ts';
@@ -52,23 +52,20 @@ function bytesOf(path: string, kind: ItemKind): Uint8Array {
   return readLarge(path, MAX_ITEM_BYTES[kind]).bytes;
 }
 
-/** The entry for a name without a digest. Undefined for other files, such as a README, and for files that have just gone. */
+/**
+ * The entry for a name without a digest. Undefined for other files, such as a README, and for files that have just gone. A statement that
+ * cannot be opened may be a revocation, so it gets an entry whose reading fails.
+ */
 function copiedEntry(folder: string, name: string): Entry | undefined {
   const path = join(folder, name);
+  const kind = /\.json$/i.test(name) ? 'statement' : /\.(?:tar\.gz|tgz)$/i.test(name) ? 'change' : undefined;
+  const fileEntry = (state: string): Entry | undefined =>
+    kind && { name, key: `${name} ${state}`, kind, read: async () => itemOf(kind, bytesOf(path, kind)) };
   try {
-    if (statSync(path).isDirectory()) {
-      const key = `${name} ${itemOf('change', Buffer.from(folderState(path))).digest}`;
-      return { name, key, kind: 'change', read: async () => changeItem(readChange(path)) };
-    }
-    if (!/\.(?:json|tar\.gz|tgz)$/i.test(name)) return undefined;
-    const kind = /\.json$/i.test(name) ? 'statement' : 'change';
-    return {
-      name,
-      key: `${name} ${fileState(path)}`,
-      kind,
-      read: async () => itemOf(kind, bytesOf(path, kind)),
-    };
+    if (!statSync(path).isDirectory()) return fileEntry(fileState(path));
+    const key = `${name} ${itemOf('change', Buffer.from(folderState(path))).digest}`;
+    return { name, key, kind: 'change', read: async () => changeItem(readChange(path)) };
   } catch {
-    return undefined;
+    return lstatSync(path, { throwIfNoEntry: false }) && fileEntry('unreadable');
   }
 }
