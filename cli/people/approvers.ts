@@ -141,7 +141,7 @@ function textOf(duties: readonly Duty[], { environment }: SigningContext): strin
       : 'needs approvals from people who neither requested nor wrote it';
   const pipeline = [
     'the webhook requires the record of an allowed check:',
-    `    countersign check PATH… --env ${name} --record record.json --bundle change`,
+    `    countersign check PATH… --env ${name} --key KEY --record record.json --bundle change`,
     '    countersign publish change',
   ];
   const absent = (

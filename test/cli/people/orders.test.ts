@@ -105,7 +105,7 @@ describe('approvers', () => {
       0,
       `a change in "production" needs approvals from people who neither requested nor wrote it
 the webhook requires the record of an allowed check:
-    countersign check PATH… --env production --record record.json --bundle change
+    countersign check PATH… --env production --key KEY --record record.json --bundle change
     countersign publish change
 
 approve a change as "security": 1 of carol (key)
