@@ -3,7 +3,7 @@
 import type { Mutations, Tool } from '../engine/context/delivery.ts';
 import type { Manifest } from './options.ts';
 
-/** What to compare. Nothing is fetched, and no cluster is asked. */
+/** The inputs of a comparison. Nothing is fetched, and no cluster is asked. */
 export interface CompareOptions {
   readonly approved: readonly Manifest[];
   /** The objects that are to be applied, or those that run. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `countersign adopt`: webhook/adoption reads the cluster, text.ts writes the files, and steps.ts says how to go on.
+
 import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { asksCluster } from '../../engine/context/namespaces.ts';
@@ -14,6 +15,7 @@ import type { Args, Verb } from '../args.ts';
 import { namespacesOf } from '../audit/namespaces.ts';
 import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
+import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { environmentOf, refuseOtherCluster } from '../flags/project.ts';
 import type { Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
@@ -99,12 +101,7 @@ async function filesOf(
 ): Promise<ReadonlyMap<string, Adopted>> {
   const { project, environment } = where;
   const { openAdoption, openCluster, openListing } = await import('../../webhook/index.ts');
-  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
-  const cluster = await openCluster({
-    ...(kubeconfig !== undefined && { kubeconfig }),
-    ...(context !== undefined && { context }),
-    ...{ env: io.env, isInteractive: io.inIsTerminal === true, now: io.now },
-  });
+  const cluster = await openCluster(kubeconfigOptions(args, io));
   const adoption = await openAdoption(cluster, {
     without: args.list('without'),
     customKinds: project.customKinds ?? [],

@@ -5,7 +5,7 @@ import type { Environment, Project } from '../../engine/context/project.ts';
 import { ADOPTED } from '../../engine/delivery/situation.ts';
 import { shellWord } from '../explain/shell.ts';
 
-/** What the commands are about. */
+/** The settings that the printed commands need. */
 export interface Proposal {
   readonly project: Project;
   /** The value of `--project`. */

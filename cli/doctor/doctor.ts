@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Project } from '../../engine/context/project.ts';
@@ -12,6 +13,7 @@ import { type Found, findProject, stateOf } from '../../project/project.ts';
 import type { Diagnosis } from '../../webhook/index.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, reportError, UsageError } from '../exit.ts';
+import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { clusterProject } from '../flags/project.ts';
 import { hostOf, type Io, mayColour } from '../io.ts';
 import { paintFor } from '../output/text/paint.ts';
@@ -157,14 +159,7 @@ async function inCluster(
 ): Promise<readonly Diagnosis[]> {
   const guard = guardSettings(args, project);
   const { examineCluster, examineGuard, openClusterApi } = await import('../../webhook/index.ts');
-  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
-  const api = await openClusterApi({
-    ...(kubeconfig === undefined ? {} : { kubeconfig }),
-    ...(context === undefined ? {} : { context }),
-    env: io.env,
-    isInteractive: io.inIsTerminal === true,
-    now: io.now,
-  });
+  const api = await openClusterApi(kubeconfigOptions(args, io));
   try {
     const found = await examineCluster({ api, name, project, parts, now: io.now() });
     const isUnreachable = found.some(({ subject }) => subject === 'cluster');

@@ -36,7 +36,7 @@ export function trustLines(names: readonly string[], { publicKeyPem, log }: NewS
   ];
 }
 
-/** What `init` says about required records. */
+/** The text of `init` about required records. */
 export const recordNotes = (names: readonly string[], project: string): readonly string[] =>
   names.length === 0
     ? []

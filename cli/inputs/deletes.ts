@@ -50,7 +50,7 @@ export async function withDeletes(
   return { ...applied, sources: [...applied.sources, ...sourcesOf(staying)], deleted };
 }
 
-/** What `helm uninstall` does with an object of a chart. */
+/** The effect of `helm uninstall` on an object of a chart. */
 function fateOf({ value }: Document): 'deleted' | 'applied' | 'untouched' {
   const annotation = (key: string): string | undefined => textAt(value, 'metadata', 'annotations', key);
   const events = annotation('helm.sh/hook');

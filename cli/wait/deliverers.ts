@@ -65,7 +65,7 @@ export function targetsOf(args: Args): readonly Target[] {
   ];
 }
 
-/** What the status of a deliverer is compared with. */
+/** The values that the status of a deliverer is compared with. */
 interface Wanted {
   readonly revision: string | undefined;
   /** Whether the webhook's statements are followed too. They prove the content where a revision cannot. */

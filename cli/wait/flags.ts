@@ -46,7 +46,7 @@ export const WAIT_FLAGS: Flags = {
     ...needing(['flux', 'argo-cd'], {
       revision: {
         value: 'REVISION',
-        help: 'commit, digest or chart version to wait for (default: that of the record)',
+        help: 'commit, digest or chart version to wait for (default: the revision in the record)',
       },
       'read-only': { help: 'only read the status, and do not ask for a reconciliation' },
       kubeconfig: { value: 'FILE', help: 'kubeconfig of the cluster (default: the one that kubectl uses)' },

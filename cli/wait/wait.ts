@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { type Found, findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
+import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { environmentOf } from '../flags/project.ts';
 import type { Io } from '../io.ts';
 import { parseTargets, roomForReports, stageTexts } from '../output/report.ts';
@@ -132,15 +134,8 @@ async function deliverersOf(
       `record ${id} states no revision, so the status of a deliverer cannot show that this change is applied`,
       'add --revision COMMIT, or follow the statements of the webhook too with --server or --state',
     );
-  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
   const { openClusterApi } = await import('../../webhook/index.ts');
-  const api = await openClusterApi({
-    ...(kubeconfig === undefined ? {} : { kubeconfig }),
-    ...(context === undefined ? {} : { context }),
-    env: io.env,
-    isInteractive: io.inIsTerminal === true,
-    now: io.now,
-  });
+  const api = await openClusterApi(kubeconfigOptions(args, io));
   return {
     sources: targets.map((target) => delivererSource(api, target, { revision, isProved })),
     request: args.has('read-only') ? nothing : requesting(api, targets, io),

@@ -75,7 +75,7 @@ export function actorOf(
   return derivedOf(user.username, project, environment).length > 0 ? { ...program, type: 'operator' } : actor;
 }
 
-/** What the user name says without the Project. */
+/** The facts that follow from the user name alone, without the Project. */
 function identityOf(user: UserInfo, isAccount: boolean): Omit<Actor, 'id' | 'groups'> {
   const { username } = user;
   const controller = componentOf(username);

@@ -3,7 +3,7 @@
 // @see https://docs.gitlab.com/user/clusters/agent/ci_cd_workflow/#impersonate-the-cicd-job-that-accesses-the-cluster
 import type { UserInfo } from './request.ts';
 
-/** What GitLab's agent says about a job or a user. Ids are texts. */
+/** The facts that GitLab's agent states about a job or a user. Ids are texts. */
 export type GitlabIdentity = {
   /** How a user signed in: `personal_access_token` or `session_cookie`. */
   readonly accessType?: string;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who sends an admission.
+// Identifies the sender of an admission.
 // - actor.ts identifies the sender for rules, with gitlab.ts, tools.ts and the Project's entries (declared.ts). recorded.ts shortens it for a record.
 // - derive/ decides whether a write of a controller or an operator follows from what is already in the cluster.
 export { type Actor, type ActorRequest, type ActorType, actorOf } from './actor.ts';

@@ -20,7 +20,7 @@ export interface BackingFrame {
   readonly now: Date;
 }
 
-/** What people's statements mean for a record. */
+/** The effect of people's statements on a record. */
 export interface Backing {
   /** The people whose approvals count. */
   readonly approvers: readonly string[];

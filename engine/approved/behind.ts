@@ -24,7 +24,7 @@ export const restsOnRecord = ({ findings, approvalRule }: DecisionPredicate): Re
     ...findings.flatMap(({ waiver }) => waiver ?? []),
   ]);
 
-/** What the selection needs to know of a file. */
+/** The facts about a file that the selection needs. */
 interface Claim {
   readonly id: string;
   /** The waiver that this statement approves. */

@@ -13,7 +13,7 @@ import { DECISION_TYPES, type DecisionPredicate, decisionOf } from '../record/pr
 import type { ChangeContent } from './files.ts';
 import type { Refusal } from './set.ts';
 
-/** What a record says about itself. Nothing of it is verified. */
+/** The unverified content of a record. */
 export interface ClaimedRecord {
   /** SHA-256 (hex) of its statement. */
   readonly digest: string;

@@ -32,7 +32,7 @@ export function undeliveredIn(
   );
 }
 
-/** Why a record itself no longer counts. `digest` is that of its statement. */
+/** Why a record itself no longer counts. `digest` is the digest of the record's statement. */
 export const recordRevoked = (
   { set, time }: DecisionPredicate,
   digest: string,

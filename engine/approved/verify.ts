@@ -54,7 +54,7 @@ export function refusedSet(
   };
 }
 
-/** What a proved record is compared with. */
+/** The values that a proved record is compared with. */
 export interface SetFrame extends BackingFrame {
   /** The policies in force. Undefined if they are not loaded. */
   readonly policies: readonly PolicyReference[] | undefined;

@@ -162,7 +162,7 @@ function isUnusedDefault(gap: Gap, { stated, defaulted }: Expected): boolean {
   return isField || (steps[0] === 'metadata' && steps[1] === 'labels');
 }
 
-/** What an update changes, apart from the status, free fields and allowed mutations. A changed value of a Secret is a difference. */
+/** The changes of an update, apart from the status, free fields and allowed mutations. A changed value of a Secret is a difference. */
 export function changesOf(
   old: AdmittedObject,
   given: AdmittedObject,

@@ -13,7 +13,7 @@ export interface Definition {
   readonly isConverted: boolean;
 }
 
-/** What a cluster defines for its objects. */
+/** The definitions that a cluster has for its objects. */
 export interface Definitions {
   /** Finds the definition of a custom kind. The result must be the same object for as long as the definition is unchanged. */
   of(group: string, kind: string): Definition | undefined;

@@ -25,7 +25,7 @@ function isKeyOf(name: string, element: unknown): boolean {
   try {
     return Object.entries(parseJson(name.slice(2))).every(([key, value]) => at(element, key) === value);
   } catch {
-    // A name that cannot be read may be that of any element.
+    // A name that cannot be read could belong to any element.
     return true;
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the API server adds to a new pod.
+// The fields that the API server adds to a new pod.
 import { at, listAt, textAt, textsAt } from '../../attest/members.ts';
 import { quantityAmount } from '../schema/quantity.ts';
 import { isSameJson, type Steps, valueAt } from './gap.ts';

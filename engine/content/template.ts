@@ -19,7 +19,7 @@ export interface MadeObject {
   readonly mutations: readonly Mutations[];
 }
 
-/** What a made object must contain. */
+/** The content that an object must have if a controller made it from a template. */
 interface Plan {
   readonly approved: Members;
   readonly given: Members;

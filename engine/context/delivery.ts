@@ -2,7 +2,7 @@
 // The settings of the Project that decide what may reach a protected environment, and through whom.
 import type { Enforce } from '../decide/enforcement.ts';
 
-/** What an admission needs: the rules must pass, or a record must have approved the object. */
+/** A requirement for an admission: the rules must pass, or a record must have approved the object. */
 export type Requirement = 'policy' | 'record';
 
 /** Changes that may be made to an approved object on its way into the cluster. */
@@ -79,7 +79,7 @@ export interface EnvironmentDelivery {
   readonly require?: readonly Requirement[];
   /** How strictly the record is required. Default: `deny`, whatever `enforce` says. */
   readonly enforceRecord?: Enforce;
-  /** What mutating webhooks of the cluster may change, whoever applies the object. */
+  /** The changes that mutating webhooks of the cluster may make. They are allowed for every deliverer. */
   readonly mutations?: Mutations;
   /** How long after its end a set may be rolled back to, such as `30d`. Default: `90d`. `0d` allows no rollback. */
   readonly rollback?: { readonly within: string };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the id and the approved form of an object say about its part in a delivery.
+// Classifies an object by its id and its approved form: hook, Job, workload, Namespace or definition.
 import { textAt } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import type { ApprovedObject } from '../approved/set.ts';

@@ -14,7 +14,7 @@ export interface Delivery {
     readonly digest: string;
     readonly relation: Extract<Relation, 'supersedes' | 'rollback-to'>;
   };
-  /** Set if another environment than that of the namespace judges the request, as for the sync of an Application. Empty for none. */
+  /** The environment that judges the request, if its namespace does not decide. A sync is judged in its destination, for example. `{}` means no environment. */
   readonly placement?: { readonly environment?: string };
   /** Set if the environment requires only the record, or if the request only tells a deliverer to go ahead. */
   readonly skipsRules?: true;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens to the sets in force when another set starts.
+// Decides which sets end, and which objects are dropped, when another set starts.
 import type { ApprovedObject, ApprovedSet } from '../approved/set.ts';
 import { type DeliveryEvent, type Digests, GONE, type Start } from './events.ts';
 import { contentsOf, isNamespace, isWorkload } from './ids.ts';

@@ -136,7 +136,7 @@ function withImages(
   { mutations, request }: Question,
 ): Verdict {
   const foreign = foreignImages(object.value, set.images, mutations).map(({ path, ref }) =>
-    denied('images', { message: `image ${JSON.stringify(ref)} is not among those of the record` }, path),
+    denied('images', { message: `image ${JSON.stringify(ref)} is not listed in the record` }, path),
   );
   if (foreign.length > 0) return { findings: foreign, seen: UNAPPROVED };
   const match = { set, validity };

@@ -6,7 +6,7 @@ import type { ProjectDelivery } from '../context/delivery.ts';
 
 const STANDARD_CONTROLLER = 'system:serviceaccount:argo-rollouts:argo-rollouts';
 
-/** The users of the Rollouts controller: that of the standard installation, and operators that may make the ReplicaSets of Rollouts. */
+/** The user names of the Rollouts controller: its default service account, and each operator that may make ReplicaSets for Rollouts. */
 export const rolloutControllers = ({ derived = [] }: ProjectDelivery = {}): readonly string[] => [
   ...new Set([
     STANDARD_CONTROLLER,

@@ -10,7 +10,7 @@ export interface Signatory {
   readonly by: readonly ('key' | 'login')[];
 }
 
-/** What is to be signed, where and when. */
+/** The conditions that a signer must meet. */
 export interface SigningQuestion {
   /** People and groups. Absent: every person. */
   readonly from?: readonly string[] | undefined;

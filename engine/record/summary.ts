@@ -22,7 +22,7 @@ export interface Summary {
   readonly actor?: string;
   /** SHA-256 of the first subject, hex. */
   readonly subject?: string;
-  /** What a statement about delivery reports, in words. */
+  /** The outcome of a statement about delivery, in words. */
   readonly outcome?: string;
   /** Rules with a finding that failed or was an error, each once. */
   readonly rules: readonly string[];

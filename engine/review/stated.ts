@@ -7,7 +7,7 @@ export const APPLICATION = /^[A-Za-z0-9][\w./-]{0,127}$/;
 export const REVISION = /^[^\p{Cc}]{1,256}$/u;
 export const COMMIT = /^(?:[0-9a-f]{40}|[0-9a-f]{64})$/;
 
-/** What the caller of a check says about a change. None of it is proved. */
+/** The unproved facts that the caller of a check states about a change. */
 export interface StatedChange {
   readonly application?: string;
   readonly revision?: string;

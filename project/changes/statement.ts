@@ -12,7 +12,7 @@ import { provedFile, trustOf } from '../people/standing.ts';
 
 export const UNKNOWN_STATEMENT = 'it is not a statement of a known kind and version';
 
-/** What a file claims to be, without any verification. A revoking record counts as a revocation. */
+/** Reads the claims of a file, without any verification. A revoking record counts as a revocation. */
 export function claimOf(bytes: Uint8Array): Claimed | undefined {
   const claimed = claimedBy(bytes);
   if (claimed !== undefined) return claimed;

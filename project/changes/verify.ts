@@ -19,7 +19,7 @@ import { gather, type StatementFile } from '../../engine/people/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { type Found, provedFile, trustOf } from '../people/standing.ts';
 
-/** What a change bundle is verified against. */
+/** The settings that a change bundle is verified against. */
 export interface ChangeQuestion {
   readonly found: Found;
   /** The environments that the caller accepts bundles for. */

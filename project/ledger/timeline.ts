@@ -18,7 +18,7 @@ export interface EventsRead {
   readonly ignored: number;
 }
 
-/** What to read. */
+/** Selects the events to read. */
 export interface EventsQuestion {
   /** The public keys (SPKI DER) of the webhook. */
   readonly keys: readonly Uint8Array[];

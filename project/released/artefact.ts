@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A Project in a registry: an archive of its files, and a signed release like that of a policy bundle.
+// A Project in a registry: an archive of its files, and a signed release. The release has the same format as for a policy bundle.
 import {
   BUNDLE_LAYER,
   type OciReference,

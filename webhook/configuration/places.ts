@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tells an API server which namespaces are protected. The order is that of engine/context/namespaces.ts: names and patterns, lists,
+// Tells an API server which namespaces are protected. The order follows engine/context/namespaces.ts: names and patterns, lists,
 // selectors, the pattern `*`. A match condition sees only the name of a namespace, so each selector requires a webhook of its own.
 import { isProtected } from '../../engine/context/delivery.ts';
 import { fitsName, isPattern, rankOf } from '../../engine/context/names.ts';

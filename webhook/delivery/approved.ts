@@ -19,7 +19,7 @@ export interface Catalogues {
 /** The objects of one set with their defaults, by id. */
 type Prepared = ReadonlyMap<string, Expected>;
 
-/** What has been prepared for one version of Kubernetes: the sets by their digest, and the objects that sets may share by theirs. */
+/** The prepared sets and objects for one version of Kubernetes, each by its digest. Several sets may use an object of `shared`. */
 interface Cache {
   readonly kubernetes: string | undefined;
   readonly sets: Map<string, Prepared>;

@@ -34,7 +34,7 @@ export interface Deliveries {
   close(): Promise<void>;
 }
 
-/** What the delivery check shares with the rest of the server. */
+/** The parts of the server that the delivery check uses. */
 export interface DeliveriesFrame {
   readonly gauges: Gauges;
   readonly place: Placing['place'];

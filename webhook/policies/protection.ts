@@ -6,7 +6,7 @@ import type { PolicyReference } from '../../engine/decide/decision.ts';
 import type { Placement } from '../../engine/index.ts';
 import type { Found } from '../../project/project.ts';
 
-/** What one load of the Project says about delivery. */
+/** The settings for the delivery check from one load of the Project. */
 export interface Protection {
   /** The Project with only the environments of this cluster. */
   readonly found: Found;

@@ -18,7 +18,7 @@ export interface Proposal {
   readonly notes: readonly string[];
 }
 
-/** Whoever may write these kinds freely can run any code, or give away any right. */
+/** A user who may write these kinds freely can run any code, or give away any right. */
 const POWERFUL =
   /^(?:Pod|ReplicationController|Namespace|(?:apps|batch|(?:rbac\.authorization|admissionregistration|apiextensions)\.k8s\.io|(?:kustomize|helm)\.toolkit\.fluxcd\.io|argoproj\.io)\/.*)$/;
 /** More changed members of one parent than this are proposed as the parent. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a statement about sets needs in order to have an effect in a cluster.
+// The conditions under which a statement about sets has an effect in a cluster.
 import { isProtected } from '../../../engine/context/delivery.ts';
 import { oneLine } from '../../escape/log.ts';
 import { UsageError } from '../../exit.ts';

@@ -15,7 +15,7 @@ import type { SigningContext } from '../signing.ts';
 export interface NamedSet {
   readonly digest: string;
   readonly record?: string;
-  /** What a verified record says about the set, for the person who signs. */
+  /** A summary of the set from a verified record, for the person who signs. */
   readonly summary?: string;
   /** Why the record does not allow the set. A digest alone has no fault. */
   readonly fault?: string;

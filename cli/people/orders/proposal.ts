@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the sets, the cluster and the end of a reinstatement: from the arguments, from the ledger, or from an earlier signer's file.
+
 import { textAt } from '../../../attest/members.ts';
 import { REINSTATE_MOST_MS, type Signed } from '../../../engine/people/index.ts';
 import type { Args } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
+import { kubeconfigOptions } from '../../flags/kubeconfig.ts';
 import { endOf, readHolding, type SigningContext } from '../signing.ts';
 import { effectiveIn } from './effective.ts';
 import { approvedSetNamed, type NamedSet, namesSet } from './named.ts';
 
-/** What the signers of a reinstatement agree on. */
+/** The content that all signers of a reinstatement sign. */
 export interface Proposal {
   readonly sets: readonly NamedSet[];
   readonly clusterUid: string;
@@ -75,16 +77,9 @@ async function clusterUidOf(context: SigningContext): Promise<string> {
 
 async function askCluster({ args, io }: SigningContext): Promise<string> {
   const { openClusterApi, WebhookError } = await import('../../../webhook/index.ts');
-  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
   let api: Awaited<ReturnType<typeof openClusterApi>> | undefined;
   try {
-    api = await openClusterApi({
-      ...(kubeconfig === undefined ? {} : { kubeconfig }),
-      ...(context === undefined ? {} : { context }),
-      env: io.env,
-      isInteractive: io.inIsTerminal === true,
-      now: io.now,
-    });
+    api = await openClusterApi(kubeconfigOptions(args, io));
     return textAt((await api.ask({ path: '/api/v1/namespaces/kube-system' })).value, 'metadata', 'uid') ?? '';
   } catch (cause) {
     if (!(cause instanceof WebhookError)) throw cause;

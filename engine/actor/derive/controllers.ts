@@ -42,7 +42,7 @@ export async function controllerOutcome(
   return outcome ?? refused(`${who} is not expected to ${operation.toLowerCase()} this ${what}`, DECLARE);
 }
 
-/** What an update changes outside the given mutations. Undefined for other operations. */
+/** The changes of an update, apart from the given mutations. Undefined for other operations. */
 export const changesBeyond = (
   { old, object }: WriteRequest,
   mutations: readonly Mutations[],

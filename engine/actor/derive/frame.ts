@@ -40,10 +40,10 @@ export interface StoredObjects {
   read(place: Place): Promise<{ readonly objects: readonly JsonObject[] } | Unread>;
 }
 
-/** What a check needs beside the request. */
+/** The inputs of a check, besides the request. */
 export interface DerivationFrame {
   readonly stored: StoredObjects;
-  /** What mutating webhooks may change in this environment. */
+  /** The changes that mutating webhooks may make in this environment. */
   readonly mutations: readonly Mutations[];
 }
 

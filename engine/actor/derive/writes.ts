@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the control plane of Kubernetes writes, beside OWN_WRITES of engine/cluster. A new case is a new row.
+// The writes of Kubernetes' control plane, besides OWN_WRITES of engine/cluster. A new case is a new row.
 // @see plugin/pkg/auth/authorizer/rbac/bootstrappolicy in kubernetes/kubernetes, for the rights of each controller
 import { at, listAt, textAt } from '../../../attest/members.ts';
 import { API_SERVER, CONTROLLER_MANAGER, SCHEDULER, usersOf } from '../../cluster/users.ts';

@@ -81,7 +81,7 @@ it('writes a bundle once the objects and the deletes are approved, and verifies 
   });
 });
 
-it('leaves no bundle after a denial, not even that of an earlier run', async () => {
+it('writes no bundle after a denial, and removes the bundle of an earlier run', async () => {
   shop.put('old.yaml', objectOf('older'));
   const { exit, err } = await checked(shop, 'alice', CHANGE);
   expect([exit, existsSync(shop.path('change'))]).toEqual([1, false]);

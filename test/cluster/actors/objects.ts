@@ -28,7 +28,7 @@ export const workloadOf = (kind: string, name: string, spec: object = {}): objec
 
 const CLAIM = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
 
-/** The whole set. `image` is that of the Deployment `web` and of the StatefulSet, whose partition keeps its pod in the first revision. */
+/** The whole set. The Deployment `web` and the StatefulSet run `image`. A partition keeps the StatefulSet's pod in the first revision. */
 export const setOf = (image: string): readonly object[] => [
   workloadOf('Deployment', 'web', { replicas: 2, template: templateOf('web', image) }),
   workloadOf('Deployment', 'api', { replicas: 1 }),

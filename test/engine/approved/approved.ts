@@ -114,7 +114,7 @@ export interface BundleOptions {
   /** The names of the keys that approve. Default: bob and carol, if the environment requires approvals. */
   readonly approvers?: readonly string[];
   readonly approval?: Partial<Predicates['approval']>;
-  /** The set digest that the approvers sign. Default: that of the objects. */
+  /** The set digest that the approvers sign. Default: the digest of the given objects. */
   readonly approvedDigest?: string;
   /** Further statements for the bundle. */
   readonly statements?: readonly StatementFile[];

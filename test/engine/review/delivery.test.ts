@@ -83,7 +83,7 @@ describe('an admission with a delivery check', () => {
     expect([verdict, basis, actor?.class]).toEqual(['allow', 'break-glass', 'break-glass']);
   });
 
-  it('belongs to the environment that it names, or to none, and not to that of its namespace', () => {
+  it('is judged in the environment that the check names, or in none, whatever its namespace is', () => {
     const recordFor = (placement: NonNullable<Delivery['placement']>) =>
       judged({ ...APPROVED, placement, skipsRules: true }, { namespace: 'argocd' }).record;
     const told = [recordFor({ environment: 'production' }), recordFor({})].map(({ verdict, scope }) => [
