@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // One week in production. Each day has things that must go through, and ends with the same attempts that must not.
-import { type Access, field, kubectl, must } from '../api.ts';
+import { type Access, elements, field, kubectl, must } from '../api.ts';
 import { expectParts, expectSame, type Tally } from '../checks/tally.ts';
 import type { Approved } from '../delivery/office.ts';
 import { pod } from '../healing/objects.ts';
@@ -30,13 +30,26 @@ async function denied(access: Access, part: string, args: readonly string[], inp
   expectParts(`answer to kubectl ${args.join(' ')}`, stderr, [part]);
 }
 
+/** Whether a statement starts a set. A snapshot only repeats earlier starts. */
+const isStart = (predicate: unknown): boolean =>
+  field(predicate, 'snapshot') === undefined &&
+  elements(predicate, 'events').some((event) => field(event, 'kind') === 'started');
+
 /** Runs the week. */
 export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
   const { cluster, office, pass } = stage;
   const [admin, pipeline, alice] = [cluster.access, cluster.person('pipeline'), cluster.person('alice')];
   const deploy = (version: 1 | 2, ...flags: string[]): Promise<string> =>
     allowed(pipeline, 'shop', ['apply', '-f', '-', ...flags], listOf(shop(version)));
-  const isComplete = ({ set }: Approved): Promise<void> => stage.logged(`"set":"${set}","status":"complete"`);
+  /** Waits until both replicas can read that the latest set is complete. A jump of the clock before that would make the set partial. */
+  async function isComplete(): Promise<void> {
+    await until('the ledger says complete', async () => {
+      const statements = await stage.statements();
+      const start = statements.findLastIndex(({ predicate }) => isStart(predicate));
+      const after = statements.slice(start);
+      return start >= 0 && after.some(({ predicate }) => field(predicate, 'status') === 'complete');
+    });
+  }
   const sets: Approved[] = [];
 
   async function day(title: string, live: () => Promise<unknown>): Promise<void> {
@@ -67,10 +80,9 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
 
   await day('Monday: an approved set is applied and complete, and the autoscaler scales it', async () => {
     await denied(pipeline, 'delivery.candidates', ['apply', '-f', '-'], listOf(shop(1)));
-    const set = await stage.release(shop(1));
-    sets.push(set);
+    sets.push(await stage.release(shop(1)));
     await deploy(1);
-    await Promise.all([waitUntilReady(admin, WEB, 3), waitUntilReady(admin, DB), isComplete(set)]);
+    await Promise.all([waitUntilReady(admin, WEB, 3), waitUntilReady(admin, DB), isComplete()]);
   });
 
   await day(
@@ -100,7 +112,7 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
       sets.push(set);
       await deploy(2);
       await allowed(pipeline, 'shop', ['delete', 'configmap', 'settings-1']);
-      await Promise.all([waitUntilReady(admin, WEB, 4), isComplete(set)]);
+      await Promise.all([waitUntilReady(admin, WEB, 4), isComplete()]);
       await denied(pipeline, 'superseded it', ['apply', '-f', '-'], listOf(shop(1)));
     },
   );
@@ -130,7 +142,7 @@ export async function liveWeek(stage: Stage, tally: Tally): Promise<void> {
     });
     expectParts('warnings', await deploy(1), ['delivery.rollback']);
     await allowed(pipeline, 'shop', ['delete', 'configmap', 'settings-2']);
-    await waitUntilReady(admin, WEB, 3);
+    await Promise.all([waitUntilReady(admin, WEB, 3), isComplete()]);
   });
 
   await day(

@@ -9,7 +9,7 @@ import { waitUntilGuarded } from '../delivery/scene.ts';
 import { type Postgres, startPostgres } from '../postgres.ts';
 import { freePort } from '../process.ts';
 import { type Balancer, startBalancer } from '../registration/balancer.ts';
-import { until, untilLogged } from '../registration/scene.ts';
+import { untilLogged } from '../registration/scene.ts';
 import { type Serve, startServe } from '../serve.ts';
 import type { WholeCluster } from '../whole.ts';
 
@@ -25,8 +25,6 @@ export interface Stage {
   pass(hours: number): void;
   /** Has a set approved, publishes it, and waits until both replicas know it. */
   release(objects: readonly object[]): Promise<Approved>;
-  /** Waits until the log of any replica has this text. */
-  logged(text: string): Promise<void>;
   /** Kills the second replica, and starts one with an empty state folder. */
   replaceReplica(): Promise<void>;
   /** The type and the predicate of every statement in the ledger. */
@@ -98,10 +96,6 @@ export async function startStage(cluster: WholeCluster, directory: string): Prom
       await Promise.all([first, second].map((one) => untilLogged(one, `"record":"${approved.record}"`)));
       return approved;
     },
-    logged: (text) =>
-      until(`a replica logs ${text}`, () =>
-        [first, second].some(({ running }) => running.output().includes(text)),
-      ),
     async replaceReplica() {
       balancer.use([first.port]);
       await balancer.disconnect();
