@@ -5,10 +5,10 @@ import { UNREAD } from '../engine/decide/unread.ts';
 import type { Decision } from '../engine/index.ts';
 import { EngineError, type EngineErrorCode, type Problem } from '../engine/index.ts';
 import { isOutOfMemory } from '../engine/toolchain/exhausted.ts';
+import { oneLine, visible } from '../pages/escape/log.ts';
+import { placeOf } from '../pages/escape/place.ts';
 import { codeOf, messageOf, whyOf } from '../project/cause.ts';
 import { UsageError } from '../project/usage.ts';
-import { oneLine, visible } from './escape/log.ts';
-import { placeOf } from './escape/place.ts';
 import type { Io } from './io.ts';
 
 /** Exit code 1 means denied; 2 and above mean that there is no answer. No flag changes these numbers (docs/design.md). */

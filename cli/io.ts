@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { jsonText } from '../pages/escape/json.ts';
+import { oneLine } from '../pages/escape/log.ts';
 import type { Host, Teller } from '../project/host.ts';
-import { jsonText } from './escape/json.ts';
-import { oneLine } from './escape/log.ts';
 
 /** The outside world as a command sees it. stdout carries the answer, stderr everything else. Tests pass in their own. */
 export interface Io extends Host {

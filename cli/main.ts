@@ -4,9 +4,9 @@
 
 import { homedir } from 'node:os';
 import { EngineError } from '../engine/index.ts';
+import { visible } from '../pages/escape/log.ts';
 import { codeOf, whyOf } from '../project/cause.ts';
 import { readStream } from '../project/files/manifests.ts';
-import { visible } from './escape/log.ts';
 import { reportError, UnreadError } from './exit.ts';
 import type { Io } from './io.ts';
 import { isPipe, isTerminal, writeAll } from './output/descriptor.ts';

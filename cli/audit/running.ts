@@ -2,9 +2,9 @@
 // Reads the objects that an audit judges from the cluster, one namespace after the other.
 import type { Source } from '../../engine/index.ts';
 import type { Inventory } from '../../engine/inventory/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Listed } from '../../webhook/index.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
 import { type Audited, namespacesOf } from './namespaces.ts';

@@ -3,8 +3,8 @@
 import type { Environment } from '../../engine/context/project.ts';
 import { endOf, type WithAccepted } from '../../engine/decide/accepted.ts';
 import type { Decision } from '../../engine/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { acceptedIn, criticalDays } from '../../project/accepted.ts';
-import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 import type { CheckSettings, JudgedCheck } from './judge.ts';
 

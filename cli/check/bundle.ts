@@ -2,11 +2,11 @@
 // Writes the change bundle of a check. This file is loaded only if a bundle is made.
 import type { SigstoreBundle } from '../../attest/index.ts';
 import { type ChangeFiles, restsOnDecision } from '../../engine/approved/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { changeOf, readBehind } from '../../project/changes/make.ts';
 import { removeChange, writeChange } from '../../project/changes/write.ts';
 import type { Found } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 import type { JudgedCheck } from './judge.ts';
 

@@ -2,11 +2,11 @@
 
 import type { Environment, Project } from '../../engine/context/project.ts';
 import type { Decision } from '../../engine/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Answer } from '../../pages/report/answer.ts';
 import { findInstallation } from '../../project/installation.ts';
 import type { Args } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, reportError, UsageError } from '../exit.ts';
 import { type Io, sharingInput } from '../io.ts';
 import { answerOf, isJoint, type JointFormat, jointReportIn } from '../output/formats.ts';

@@ -10,11 +10,11 @@ import {
   tooLongWaivers,
 } from '../../engine/people/index.ts';
 import type { Change } from '../../engine/review/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import { askedBy, gatherFor, withoutRecord } from '../../project/people/standing.ts';
 import type { Found } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 
 /** What a check needs to know about people: what they signed, and who asks for the change. */

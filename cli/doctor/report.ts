@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Prints the results of `doctor`.
+
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Diagnosis } from '../../webhook/index.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { DIM, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
 
 type Result = Diagnosis['result'];

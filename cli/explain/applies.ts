@@ -4,9 +4,9 @@ import { type Exemption, endOfExemption } from '../../engine/context/exemptions.
 import type { Environment } from '../../engine/context/project.ts';
 import { enforceOf } from '../../engine/decide/enforcement.ts';
 import { newestVersion, readPack, severityIn } from '../../engine/policy/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import { enforcementsOf } from '../../project/policies/settings.ts';
-import { oneLine } from '../escape/log.ts';
 import { datesOf, stagesAt } from '../rollout/schedule.ts';
 import type { OwnRule, Question } from './own.ts';
 

@@ -3,8 +3,8 @@
 
 import { isApprovalRule } from '../../engine/people/index.ts';
 import type { DecisionPredicate, RecordedFinding, RecordedProof } from '../../engine/record/predicate.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { exemptionText } from '../../pages/report/exemptions.ts';
-import { oneLine } from '../escape/log.ts';
 import { approvalPart, type Denied, emergencyPart, waiverPart } from './ways.ts';
 
 /** What a page about a decision is made of. `denied` is absent if there is nothing to let through. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flags that lay out the text report.
 import type { Environment } from '../../engine/context/project.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Args, Flags } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import type { RuleGroup } from '../output/groups.ts';
 import { SCREEN_LINES, type TextLayout } from '../output/text/layout.ts';

@@ -3,7 +3,7 @@
 import type { AcceptedByEnvironment } from '../../engine/context/accepted.ts';
 import type { AcceptedFinding } from '../../engine/decide/accepted.ts';
 import { bytewise } from '../../engine/decide/finding.ts';
-import { jsonText } from '../escape/json.ts';
+import { jsonText } from '../../pages/escape/json.ts';
 
 const HEAD = `# Accepted findings: countersign check reports them as warnings, and blocks everything that is new.
 # To review a change of this file: each added entry is a fault that no longer blocks, and a removed entry is a fault that was fixed.

@@ -3,9 +3,9 @@
 import type { Project } from '../../engine/context/project.ts';
 import type { Renewal } from '../../engine/decide/accepted.ts';
 import type { Decision } from '../../engine/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Args } from '../args.ts';
 import { criticalUntil } from '../check/accepted.ts';
-import { oneLine } from '../escape/log.ts';
 import { CHECK_FLAG_NAMES } from './accept_flags.ts';
 import { checkCommand, scopeFor } from './scope.ts';
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says where the objects of a searched folder come from, and what was left out.
 import type { Document } from '../../engine/manifest/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { LeftOut } from '../../project/discover/search.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 
 const REASONS: Readonly<Record<LeftOut['reason'], string>> = {

@@ -6,7 +6,7 @@ import { objectId } from '../../engine/index.ts';
 import { type Document, member, textMember } from '../../engine/manifest/index.ts';
 import { nameFault } from '../../engine/record/listable.ts';
 import { kindOf } from '../../engine/schema/table.ts';
-import { oneLine } from '../escape/log.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Io } from '../io.ts';
 
 const MOST = 5;

@@ -11,12 +11,12 @@ import {
   readCustomKinds,
 } from '../../engine/schema/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { placed } from '../../project/discover/place.ts';
 import { schemaOf } from '../../project/discover/schema.ts';
 import { onlyNamespace } from '../../project/discover/settings.ts';
 import { readManifests } from '../../project/files/manifests.ts';
 import type { Args, Flag } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { namesOf } from './deletes.ts';

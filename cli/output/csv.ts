@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+
+import { csvLine } from '../../pages/escape/csv.ts';
+import { placeToEdit } from '../../pages/escape/place.ts';
 import type { Answer } from '../../pages/report/answer.ts';
-import { csvLine } from '../escape/csv.ts';
-import { placeToEdit } from '../escape/place.ts';
 
 const COLUMNS = [
   'environment',

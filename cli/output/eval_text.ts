@@ -2,8 +2,8 @@
 
 import { parseJson } from '../../attest/parse.ts';
 import type { RegoEvaluation, RegoRuleTrace } from '../../engine/toolchain/rego.ts';
-import { shownJson } from '../escape/json.ts';
-import { oneLine, visible } from '../escape/log.ts';
+import { shownJson } from '../../pages/escape/json.ts';
+import { oneLine, visible } from '../../pages/escape/log.ts';
 
 /**
  * The answers of a query for a reader. `pretty` shows variables and indents by two spaces; `text` prints only the values, one a

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reports that GitLab shows in a merge request. GitLab drops a finding without a file, or with the fingerprint of another one.
 import type { Finding } from '../../engine/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { shown } from '../../pages/escape/log.ts';
+import { placeToEdit } from '../../pages/escape/place.ts';
 import type { Answer } from '../../pages/report/answer.ts';
 import { isBlocking, sentenceOf } from '../../pages/report/words.ts';
-import { jsonText } from '../escape/json.ts';
-import { shown } from '../escape/log.ts';
-import { placeToEdit } from '../escape/place.ts';
 import { fingerprintOf } from './fingerprint.ts';
 
 /** The file of findings that have no place, such as a missing approval: the Project asks for it. */

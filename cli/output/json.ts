@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Decision } from '../../engine/index.ts';
-import { jsonText } from '../escape/json.ts';
+import { jsonText } from '../../pages/escape/json.ts';
 import type { ReportFrame } from './frame.ts';
 import { filesIn } from './skipped.ts';
 

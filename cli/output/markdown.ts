@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Finding } from '../../engine/index.ts';
+import { markdownCode, markdownTable, markdownText } from '../../pages/escape/markdown.ts';
+import { placeToEdit } from '../../pages/escape/place.ts';
 import type { Answer } from '../../pages/report/answer.ts';
 import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { byRule, type Group } from '../../pages/report/places.ts';
 import { isBlocking, objectName, objectsIn, plural, summaryOf, VERDICTS } from '../../pages/report/words.ts';
-import { markdownCode, markdownTable, markdownText } from '../escape/markdown.ts';
-import { placeToEdit } from '../escape/place.ts';
 
 /** GitHub refuses comments of more than 65,536 characters. GitLab allows 1,000,000. A job may add some text of its own. */
 const MOST_CHARACTERS = 60_000;

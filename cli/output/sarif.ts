@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { type Decision, type Finding, objectId } from '../../engine/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { type Place, placeToEdit, settingOf, sourceOf } from '../../pages/escape/place.ts';
+import { sarifText, sarifUri } from '../../pages/escape/sarif.ts';
 import { exemptionText } from '../../pages/report/exemptions.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
-import { jsonText } from '../escape/json.ts';
-import { type Place, placeToEdit, settingOf, sourceOf } from '../escape/place.ts';
-import { sarifText, sarifUri } from '../escape/sarif.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { ReportFrame } from './frame.ts';
 import { skippedText } from './skipped.ts';

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Finding } from '../../engine/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { shownInLine } from '../../pages/escape/log.ts';
+import { placeToEdit } from '../../pages/escape/place.ts';
 import type { Answer } from '../../pages/report/answer.ts';
 import { isBlocking, sentenceOf, summaryOf, VERDICTS } from '../../pages/report/words.ts';
-import { jsonText } from '../escape/json.ts';
-import { shownInLine } from '../escape/log.ts';
-import { placeToEdit } from '../escape/place.ts';
 
 interface Point {
   readonly isOk: boolean;

@@ -7,10 +7,10 @@ import {
   type SigningQuestion,
   signatoriesOf,
 } from '../../engine/people/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { type SigningContext, signingContext } from './signing.ts';

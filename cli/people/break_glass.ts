@@ -2,9 +2,9 @@
 
 import { isAmong } from '../../engine/context/people.ts';
 import { environmentDigest, type Review, reviewsOf } from '../../engine/people/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { codeOf, messageOf } from '../../project/cause.ts';
 import type { Args, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { hintToPublish } from './orders/effect.ts';

@@ -7,12 +7,12 @@ import { imageName, type LockEntry, lockFindings, type ReleaseLock } from '../..
 import { refuseUnrecordable, scopesOf } from '../../engine/record/listable.ts';
 import { listSet } from '../../engine/record/set.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { nothingIn } from '../../project/discover/documents.ts';
 import { placed } from '../../project/discover/place.ts';
 import { readWhole } from '../../project/discover/reading.ts';
 import { findInstallation } from '../../project/installation.ts';
 import type { Args, Flags, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { isExcludedBy } from '../flags/search.ts';
 import type { Io } from '../io.ts';

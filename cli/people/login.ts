@@ -18,12 +18,12 @@ import {
   type Redirected,
 } from '../../attest/login/index.ts';
 import { at } from '../../attest/members.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { readSource } from '../../project/files/read.ts';
 import { writeAnswer } from '../../project/files/whole.ts';
 import { loginIssuer } from '../../project/people/standing.ts';
 import type { Found } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 

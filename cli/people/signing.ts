@@ -16,6 +16,7 @@ import {
   statementId,
 } from '../../engine/people/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { readSource } from '../../project/files/read.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { write } from '../../project/ledger/state.ts';
@@ -23,7 +24,6 @@ import { gatherFor, provedFile, statementsFolder, trustOf } from '../../project/
 import type { Found } from '../../project/project.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Flags } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import type { Io } from '../io.ts';

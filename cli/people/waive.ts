@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { isWaivable, lengthFault, scopeDigest, tooLongFor } from '../../engine/people/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Args, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { endOf, SIGNING_FLAGS, shown, signAndWrite, signingContext, wanted } from './signing.ts';

@@ -3,10 +3,10 @@
 import { parseFile } from '../../attest/json.ts';
 import { at } from '../../attest/members.ts';
 import { type Signed, tooLongFor, type Waiver } from '../../engine/people/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { gatherAt, SIGNING_FLAGS, signingContext } from './signing.ts';

@@ -9,10 +9,10 @@ import {
   refuseUnmatched,
   withoutTests,
 } from '../../engine/policy/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { writeWhole, writing } from '../../project/files/whole.ts';
 import type { Installation } from '../../project/installation.ts';
 import { type Args, excluding, needing, type Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS, SIGNATURE_FLAGS } from '../flags/bundles.ts';
 import { refuseIdleBundleFlags } from '../flags/idle.ts';

@@ -18,12 +18,12 @@ import {
 import { inVersion, isBundlePath, readLibraries, withoutTests } from '../../engine/policy/index.ts';
 import type { RegoToolchain } from '../../engine/toolchain/rego.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { openReferences } from '../../project/bundles/open.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
 import { readSource } from '../../project/files/read.ts';
 import { writeWhole, writing } from '../../project/files/whole.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import type { ExitCode } from '../exit.ts';
 import { versionOf } from '../flags/version.ts';
 import type { Io } from '../io.ts';

@@ -10,8 +10,8 @@ import {
   withoutTests,
 } from '../../engine/policy/index.ts';
 import { readSchemas } from '../../engine/toolchain/schemas.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Args, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import type { ExitCode } from '../exit.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { NAMESPACE_FLAGS, namespacesOf } from '../flags/namespaces.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { type Args, needing, type Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { VERSION_FLAGS } from '../flags/version.ts';
 import type { Io } from '../io.ts';

@@ -2,8 +2,8 @@
 
 import { evaluateOnModule, openRegoBuiltins } from '../../engine/toolchain/index.ts';
 import type { RegoEvalOptions, RegoEvaluation, RegoSource } from '../../engine/toolchain/rego.ts';
+import { visible } from '../../pages/escape/log.ts';
 import { type Args, needing, type Verb } from '../args.ts';
-import { visible } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { VERSION_FLAGS } from '../flags/version.ts';
 import type { Io } from '../io.ts';

@@ -3,9 +3,9 @@
 import { EngineError } from '../../engine/index.ts';
 import { inVersion } from '../../engine/policy/index.ts';
 import type { RegoSource } from '../../engine/toolchain/rego.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { writeWhole, writing } from '../../project/files/whole.ts';
 import type { Args, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { VERSION_FLAGS, versionOf } from '../flags/version.ts';
 import type { Io } from '../io.ts';

@@ -2,9 +2,9 @@
 
 import { entrypointsOf } from '../../engine/policy/index.ts';
 import type { RegoModuleInfo } from '../../engine/toolchain/rego.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import type { ExitCode } from '../exit.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { VERSION_FLAGS } from '../flags/version.ts';

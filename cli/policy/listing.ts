@@ -9,11 +9,11 @@ import {
   withReturned,
 } from '../../engine/policy/release/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { loadLock, memoryFile, saveLock } from '../../project/bundles/lock.ts';
 import { openReferences } from '../../project/bundles/open.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 

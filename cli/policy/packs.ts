@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { packVersions, readPack } from '../../engine/policy/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { jsonText } from '../../pages/escape/json.ts';
 import { findInstallation } from '../../project/installation.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
 import type { ExitCode } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { formatOf } from './workbench.ts';

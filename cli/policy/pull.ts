@@ -5,6 +5,7 @@ import { type OciReference, parseOciReference } from '../../attest/oci/index.ts'
 import { EngineError } from '../../engine/index.ts';
 import { admitName, type LockFile, type Pin } from '../../engine/policy/release/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { loadLock, saveLock } from '../../project/bundles/lock.ts';
 import { type OpenedBundle, openArchive, releaseFile, verificationOf } from '../../project/bundles/open.ts';
 import { pullBundle, registryAccess } from '../../project/bundles/registry.ts';
@@ -14,7 +15,6 @@ import { writeWhole, writing } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { BUNDLE_FLAGS, bundleSettings, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import type { Io } from '../io.ts';

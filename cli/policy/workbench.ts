@@ -3,6 +3,7 @@
 import { inVersion, readLibraries, readRegoSources } from '../../engine/policy/index.ts';
 import { openRegoToolchain, type RegoSource, type RegoToolchain } from '../../engine/toolchain/rego.ts';
 import { openYamlReader, type YamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
 import { readSource } from '../../project/files/read.ts';
 import { findInstallation, type Installation } from '../../project/installation.ts';
@@ -10,7 +11,6 @@ import { mergeMaps } from '../../project/policies/maps.ts';
 import { type PolicySources, readPolicies as readReferences } from '../../project/policies/sources.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { refuseIdleBundleFlags } from '../flags/idle.ts';

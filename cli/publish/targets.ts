@@ -2,6 +2,7 @@
 // The places that a change or a statement is published to.
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../engine/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { registryAccess } from '../../project/bundles/registry.ts';
 import { messageOf } from '../../project/cause.ts';
 import type { Item } from '../../project/changes/items.ts';
@@ -13,7 +14,6 @@ import {
 } from '../../project/changes/stores/index.ts';
 import type { Found } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { UsageError } from '../exit.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { hostOf, type Io } from '../io.ts';

@@ -5,10 +5,10 @@ import type { Page, Reader, Row, Search, SigstoreBundle } from '../../attest/ind
 import { LARGE_PREDICATE_TYPE, listingOf } from '../../engine/record/listing.ts';
 import { isDecisionType, readDecision } from '../../engine/record/predicate.ts';
 import { summaryOf } from '../../engine/record/summary.ts';
+import { jsonText } from '../../pages/escape/json.ts';
 import { writeAnswer, writing } from '../../project/files/whole.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { PASSWORD_FLAG } from '../flags/signing.ts';

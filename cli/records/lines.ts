@@ -2,9 +2,9 @@
 
 import type { Row } from '../../attest/index.ts';
 import { type Summary, summaryOf } from '../../engine/record/summary.ts';
-import { csvLine } from '../escape/csv.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
+import { csvLine } from '../../pages/escape/csv.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { UsageError } from '../exit.ts';
 
 /** One record as it is listed. */

@@ -12,10 +12,10 @@ import {
 } from '../../engine/record/predicate.ts';
 import { relationsOf } from '../../engine/record/relations.ts';
 import { summaryOf } from '../../engine/record/summary.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine, visible } from '../../pages/escape/log.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine, visible } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';

@@ -11,10 +11,10 @@ import {
   readCheckpoint,
   type SignedCheckpoint,
 } from '../../attest/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';

@@ -4,11 +4,11 @@
 import type { BuiltinServer } from '../../engine/rego/index.ts';
 import type { Instead } from '../../engine/replay/replay.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import type { Installation } from '../../project/installation.ts';
 import { prepare } from '../../project/policies/prepare.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { policiesAsked } from '../flags/policies.ts';
 import type { Io } from '../io.ts';

@@ -3,10 +3,10 @@
 import { type KeptRow, openInputs } from '../../attest/index.ts';
 import type { Project } from '../../engine/context/project.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject, stateOf } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 

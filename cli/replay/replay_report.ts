@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { Change } from '../../engine/replay/replay.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
-import { markdownCode, markdownTable } from '../escape/markdown.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
+import { markdownCode, markdownTable } from '../../pages/escape/markdown.ts';
 
 /** The result of a replay: what differs from the records, or what other policies would change. */
 export type Replay = {

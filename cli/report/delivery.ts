@@ -5,7 +5,7 @@ import type { SigstoreBundle } from '../../attest/index.ts';
 import { parseStrict, withoutMark } from '../../attest/json.ts';
 import { at, textAt } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
-import { markdownCode as code } from '../escape/markdown.ts';
+import { markdownCode as code } from '../../pages/escape/markdown.ts';
 import { appliedText, type Delivered, deliveryFault, type ShownGap } from '../ledger/delivered.ts';
 import type { Believed } from '../ledger/ended.ts';
 import type { OutFile } from './proofs.ts';

@@ -3,10 +3,10 @@
 
 import { refuseForRecords, type SigstoreBundle, signStatement } from '../../attest/index.ts';
 import { summaryOf } from '../../engine/record/vsa.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import { openPlace } from '../../project/ledger/state.ts';
 import type { Args } from '../args.ts';
-import { oneLine } from '../escape/log.ts';
 import { keyRequest } from '../flags/signing.ts';
 import type { Io } from '../io.ts';
 import { givenBy } from '../ledger/given.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import { markdownText } from '../../pages/escape/markdown.ts';
 import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { plural } from '../../pages/report/words.ts';
-import { markdownText } from '../escape/markdown.ts';
 import type { Recorded } from '../ledger/recorded.ts';
 
 /** Says how many findings waivers covered, in how many decisions, and how many decisions break-glass let through. */

@@ -2,13 +2,13 @@
 import { openReader } from '../../attest/index.ts';
 import { environmentNamed, type Project } from '../../engine/context/project.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { type Io, mayColour } from '../io.ts';

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The report of a rollout for a terminal: for each environment its teams, its rules, and what was seen.
+
+import { oneLine } from '../../pages/escape/log.ts';
 import { exemptionText } from '../../pages/report/exemptions.ts';
 import { dateOf, objectName, plural } from '../../pages/report/words.ts';
-import { oneLine } from '../escape/log.ts';
 import { BOLD, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
 import { wrap } from '../output/text/wrap.ts';
 import { limitsOf, unmappedLimit } from './limits.ts';

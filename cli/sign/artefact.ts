@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync, statSync } from 'node:fs';
 import { EngineError } from '../../engine/index.ts';
+import { jsonText } from '../../pages/escape/json.ts';
 import { whyOf } from '../../project/cause.ts';
 import { isBundle, reserve } from '../../project/files/reserve.ts';
-import { jsonText } from '../escape/json.ts';
 import type { Io } from '../io.ts';
 
 const MIB = 1024 * 1024;

@@ -2,10 +2,10 @@
 
 import type { AttestationVerdict, Claim, ClaimSigner, RefusalCode } from '../../attest/index.ts';
 import { documentsIn } from '../../attest/json.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { askedOf, PROOF_FLAGS } from './request.ts';

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { proveDelivery } from '../../engine/record/prove_delivery.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { jsonText } from '../../pages/escape/json.ts';
 import { readSource } from '../../project/files/read.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { textOf, timeOf, trustOf } from './record.ts';

@@ -10,10 +10,10 @@ import {
 import type { RegistryAccess } from '../../attest/oci/index.ts';
 import { nameOf } from '../../engine/claims/attested.ts';
 import { parseReference } from '../../engine/manifest/reference.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { registryAccess } from '../../project/bundles/registry.ts';
 import type { Args, Flag, Verb } from '../args.ts';
-import { jsonText } from '../escape/json.ts';
-import { oneLine } from '../escape/log.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { bundleSettings, REMOTE_FLAGS } from '../flags/bundles.ts';
 import type { Io } from '../io.ts';

@@ -2,8 +2,8 @@
 // Asks the sources of `wait` until they agree that a change is applied, one of them keeps reporting a failure, or the time is up.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Progress } from '../../engine/gitops/index.ts';
+import { oneLine } from '../../pages/escape/log.ts';
 import { codeOf, messageOf } from '../../project/cause.ts';
-import { oneLine } from '../escape/log.ts';
 import type { Io } from '../io.ts';
 
 /** Something that knows how far a change has come. */

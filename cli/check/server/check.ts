@@ -11,6 +11,7 @@ import { listSet, type ObjectSet, refuseDuplicates } from '../../../engine/recor
 import type { Renderer } from '../../../engine/render/index.ts';
 import type { StatedChange } from '../../../engine/review/stated.ts';
 import { openYamlReader, type YamlReader } from '../../../engine/toolchain/yaml.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import { nothingIn, objectsIn } from '../../../project/discover/documents.ts';
 import { withPlaces } from '../../../project/discover/places.ts';
 import { lazyRenderer } from '../../../project/discover/renderer.ts';
@@ -22,7 +23,6 @@ import { findInstallation, type Installation } from '../../../project/installati
 import { trustOf } from '../../../project/people/standing.ts';
 import { findProject } from '../../../project/project.ts';
 import type { Args } from '../../args.ts';
-import { oneLine } from '../../escape/log.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { severityIn } from '../../flags/fail_on.ts';
 import { layoutOf, nextSteps } from '../../flags/layout.ts';

@@ -4,10 +4,10 @@ import { statSync } from 'node:fs';
 import { contentOf } from '../../../engine/approved/files.ts';
 import { claimedRecord, isRefusal, provedDecision } from '../../../engine/approved/record.ts';
 import { count } from '../../../engine/record/listing.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import { isChangeArchive, readChange } from '../../../project/changes/read.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { trustOf } from '../../../project/people/standing.ts';
-import { oneLine } from '../../escape/log.ts';
 import { UsageError } from '../../exit.ts';
 import type { SigningContext } from '../signing.ts';
 

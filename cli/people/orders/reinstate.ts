@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { isAmong } from '../../../engine/context/people.ts';
 import { lackingFor, reinstateRules, type Signed, signersOf } from '../../../engine/people/index.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import type { Args, Verb } from '../../args.ts';
-import { oneLine } from '../../escape/log.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { POSTGRES_FLAG } from '../../flags/ledger.ts';
 import type { Io } from '../../io.ts';

@@ -2,7 +2,7 @@
 // Compares two versions of an object, member by member.
 
 import { isObject, type JsonValue } from '../../../engine/manifest/index.ts';
-import { oneLine } from '../../escape/log.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 
 /** The most differences that are shown for one object. The others are only counted. */
 const MOST = 20;

@@ -2,9 +2,9 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { unreadPackages, withoutTests } from '../../../engine/policy/index.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import { writing } from '../../../project/files/whole.ts';
 import type { Verb } from '../../args.ts';
-import { oneLine } from '../../escape/log.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { NAMESPACE_FLAGS } from '../../flags/namespaces.ts';
 import { VERSION_FLAGS } from '../../flags/version.ts';

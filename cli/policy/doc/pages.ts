@@ -2,8 +2,8 @@
 // The Markdown of `policy doc`. Facts come from the metadata of a rule, and explanations from its README.md.
 import { dirname, relative, resolve } from 'node:path';
 import { defaultOf, type Rule } from '../../../engine/policy/index.ts';
+import { markdownCode, markdownTable, markdownText } from '../../../pages/escape/markdown.ts';
 import type { SitePage } from '../../../pages/rules/index.ts';
-import { markdownCode, markdownTable, markdownText } from '../../escape/markdown.ts';
 import { parameterLines } from '../../explain/own.ts';
 import type { AuthoredRule } from '../authored.ts';
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { oneLine } from '../../../pages/escape/log.ts';
 import { findInstallation } from '../../../project/installation.ts';
 import { readRulePage } from '../../../project/policies/pages.ts';
 import type { Args, Verb } from '../../args.ts';
-import { oneLine } from '../../escape/log.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { shellWord } from '../../explain/shell.ts';
 import type { Io } from '../../io.ts';

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { openPublisher } from '../../../attest/index.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import {
   destinationOf,
   destinationsIn,
@@ -8,7 +9,6 @@ import {
   placeText,
 } from '../../../project/ledger/destinations.ts';
 import type { Args, Verb } from '../../args.ts';
-import { oneLine } from '../../escape/log.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { LEDGER_FLAGS } from '../../flags/ledger.ts';
 import type { Io } from '../../io.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { adoptArchive, retainParts } from '../../../attest/index.ts';
 import { termsOf } from '../../../engine/record/summary.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import type { Args, Verb } from '../../args.ts';
-import { oneLine } from '../../escape/log.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { LEDGER_FLAGS } from '../../flags/ledger.ts';
 import type { Io } from '../../io.ts';

@@ -8,10 +8,10 @@ import type {
   EnvironmentAssessment,
 } from '../../../pages/controls/assessment.ts';
 import { environmentName, tallyOf, UNRECORDED } from '../../../pages/controls/words.ts';
+import { jsonText } from '../../../pages/escape/json.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
+import { markdownText } from '../../../pages/escape/markdown.ts';
 import { countedText } from '../../../pages/report/exemptions.ts';
-import { jsonText } from '../../escape/json.ts';
-import { oneLine } from '../../escape/log.ts';
-import { markdownText } from '../../escape/markdown.ts';
 
 const NAMESPACE = 'https://countersign.dev/ns/oscal';
 /** The namespace for URLs of RFC 9562. */

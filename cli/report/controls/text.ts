@@ -2,9 +2,9 @@
 
 import type { Assessment, EnvironmentAssessment } from '../../../pages/controls/assessment.ts';
 import { environmentName, periodOf, tallyOf, UNRECORDED } from '../../../pages/controls/words.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
 import { countedText } from '../../../pages/report/exemptions.ts';
 import { plural } from '../../../pages/report/words.ts';
-import { oneLine } from '../../escape/log.ts';
 
 /** The status of all controls for a terminal: one table for each environment. */
 export function controlsText(assessment: Assessment): string {
