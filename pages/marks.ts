@@ -8,6 +8,7 @@ const SHAPES = {
   deny: html`<path d="M7.5 1h9L23 7.5v9L16.5 23h-9L1 16.5v-9z"/><path d="m8 8 8 8m0-8-8 8"/>`,
   error: html`<rect x="1.5" y="1.5" width="21" height="21" rx="3"/><path d="M7 12h10"/>`,
   warn: html`<path d="M12 1.5 23.5 22H.5z"/><path d="M12 9v6m0 2.2v1.8"/>`,
+  waits: html`<circle cx="12" cy="12" r="10.3"/><path d="M12 6v6.5l4 2.5"/>`,
   waived: html`<path d="M7.5 1h9L23 7.5v9L16.5 23h-9L1 16.5v-9z"/><path d="m6.8 12.4 3.5 3.5 7-7.4"/>`,
 } as const;
 

@@ -55,9 +55,9 @@ section > header p { margin-top: .25rem; color: var(--quiet); font-size: .875rem
 .mark svg > * { fill: currentColor; }
 .mark svg > :last-child { fill: none; stroke: var(--paper); stroke-width: 2.6; }
 .allow svg { color: var(--allow); } .deny svg { color: var(--deny); } .error svg { color: var(--quiet); }
-.warn svg { color: var(--warn); } .waived svg { color: var(--pen); }
-.warn svg > *, .waived svg > * { fill: none; stroke: currentColor; stroke-width: 2.2; }
-.warn svg > :last-child, .waived svg > :last-child { stroke: currentColor; }
+.warn svg, .waits svg { color: var(--warn); } .waived svg { color: var(--pen); }
+.warn svg > *, .waits svg > *, .waived svg > * { fill: none; stroke: currentColor; stroke-width: 2.2; }
+.warn svg > :last-child, .waits svg > :last-child, .waived svg > :last-child { stroke: currentColor; }
 summary .mark, .problem .mark { font-size: .8125rem; white-space: nowrap; }
 .sev { --b: var(--hair); --one: var(--ink); --two: var(--b); --three: var(--b); --four: var(--b); display: inline-flex; align-items: center; gap: .4rem; color: var(--quiet); font-size: .8125rem; font-weight: 400; white-space: nowrap; }
 .sev::before { content: ""; width: 1.0625rem; height: .75rem; background:
@@ -73,7 +73,7 @@ const VERDICT = `
 .severities caption { padding-bottom: .375rem; text-align: left; color: var(--quiet); font-size: .8125rem; }
 .severities th, .severities td { padding: .1875rem .75rem .1875rem 0; text-align: left; }
 .severities th { width: 5.75rem; } .severities .num { width: 3rem; text-align: right; color: var(--ink); font-weight: 600; }
-.bar { padding-right: 0 !important; } .bar span { display: block; height: .625rem; background: var(--ink); }
+.bar { padding-right: 0 !important; } .bar svg { display: block; width: 100%; height: .625rem; fill: var(--ink); }
 .lines { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 9.5rem), 1fr)); gap: 1.25rem 2rem; }
 .lines li { min-width: 0; } .lines b, .lines small { display: block; }
 .lines b { padding-bottom: .25rem; border-bottom: 1px solid var(--ink); font-weight: 600; overflow-wrap: anywhere; }

@@ -20,7 +20,7 @@ import { buildPackages, builtIns } from './built_in.ts';
 const ROOT = resolve(import.meta.dirname, '..');
 const DIST = join(ROOT, 'dist');
 const STAMP = join(DIST, '.built');
-const SOURCES = ['attest', 'engine', 'pages', 'project', 'webhook', 'cli', 'library'];
+const SOURCES = ['attest', 'engine', 'pages', 'project', 'reports', 'webhook', 'ui', 'cli', 'library'];
 
 /**
  * Replaces imports of Node's built-in modules by `require`, which saves 10 ms of a start. An `import` reads every member of a module, which

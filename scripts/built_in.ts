@@ -13,6 +13,8 @@ type Exports = Readonly<Record<string, readonly string[]>>;
 const FILES: Readonly<Record<string, Exports>> = {
   kubernetes: { '@kubernetes/client-node': ['KubeConfig', 'loadYaml'] },
   cipher: { '@noble/ciphers/salsa.js': ['xsalsa20poly1305'] },
+  cookies: { cookie: ['parseCookie', 'stringifySetCookie'] },
+  templates: { 'hono/html': ['html', 'raw'] },
   markdown: { marked: ['Lexer'] },
   metrics: { 'prom-client': ['Counter', 'Gauge', 'Histogram', 'Registry'] },
   traces: {

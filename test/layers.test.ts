@@ -6,7 +6,17 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 
 const ROOT = resolve(import.meta.dirname, '..');
-const FOLDERS = ['attest', 'engine', 'pages', 'project', 'webhook', 'cli', 'library'] as const;
+const FOLDERS = [
+  'attest',
+  'engine',
+  'pages',
+  'project',
+  'reports',
+  'webhook',
+  'ui',
+  'cli',
+  'library',
+] as const;
 type Folder = (typeof FOLDERS)[number];
 
 const ARROWS: Readonly<Record<Folder, readonly Folder[]>> = {
@@ -15,7 +25,9 @@ const ARROWS: Readonly<Record<Folder, readonly Folder[]>> = {
   pages: ['engine'],
   project: ['engine', 'attest'],
   webhook: ['project', 'pages', 'engine', 'attest'],
-  cli: ['project', 'pages', 'engine', 'attest'],
+  reports: ['project', 'pages', 'engine', 'attest'],
+  ui: ['webhook', 'reports', 'project', 'pages', 'engine', 'attest'],
+  cli: ['reports', 'project', 'pages', 'engine', 'attest'],
   library: ['webhook', 'project', 'engine', 'attest'],
 };
 
@@ -34,7 +46,9 @@ const PACKAGES: Readonly<Record<Folder, readonly string[]>> = {
     'pg-connection-string',
   ],
   engine: ['@open-policy-agent/opa-wasm', 'yaml', 'ajv', 're2js'],
-  pages: ['marked'],
+  pages: ['marked', 'hono'],
+  reports: [],
+  ui: ['express', 'cookie', 'jose', 'yaml'],
   project: [],
   webhook: [
     'express',
@@ -139,7 +153,7 @@ describe('the house', () => {
       ({ file, folder, target, isLazy }) => {
         const reached = fileOf({ file, folder, target, isLazy });
         const to = FOLDERS.find((name) => reached.startsWith(`${name}/`));
-        const lazily = folder === 'cli' && reached === 'webhook/index.ts' && isLazy;
+        const lazily = folder === 'cli' && /^(?:webhook|ui)\/index\.ts$/.test(reached) && isLazy;
         return to === undefined || to === folder || ARROWS[folder].includes(to) || lazily
           ? []
           : [`${file} -> ${reached}`];
@@ -152,12 +166,15 @@ describe('the house', () => {
     expect(circleIn(INSIDE)).toBeUndefined();
   });
 
-  it.each(['project', 'webhook', 'cli'])('has no circle between the folders of %s', (floor) => {
-    const arrows = INSIDE.filter((arrow) => arrow.every((file) => file.startsWith(`${floor}/`)))
-      .map(([from, to]) => [roomOf(from), roomOf(to)] as const)
-      .filter(([from, to]) => from !== to);
-    expect(circleIn(arrows)).toBeUndefined();
-  });
+  it.each(['project', 'reports', 'webhook', 'ui', 'cli'])(
+    'has no circle between the folders of %s',
+    (floor) => {
+      const arrows = INSIDE.filter((arrow) => arrow.every((file) => file.startsWith(`${floor}/`)))
+        .map(([from, to]) => [roomOf(from), roomOf(to)] as const)
+        .filter(([from, to]) => from !== to);
+      expect(circleIn(arrows)).toBeUndefined();
+    },
+  );
 
   it('imports no package that the folder does not own', () => {
     const wrong = outside.filter(({ folder, target }) => !PACKAGES[folder].includes(packageOf(target)));

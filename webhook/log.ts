@@ -29,6 +29,7 @@ export interface LogEvent {
     | 'readiness'
     | 'events'
     | 'traces'
+    | 'ui'
     | 'stopping'
     | 'stopped';
   readonly [field: string]: string | number | boolean;

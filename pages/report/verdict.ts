@@ -50,7 +50,7 @@ function severities(findings: readonly Finding[], verdict: ReportedDecision['ver
   const rows = SEVERITIES.map((severity, index) => {
     const count = counts[index] ?? 0;
     const width = Math.round((100 * count) / most);
-    return html`<tr><th scope="row">${severityMark(severity)}</th><td class="num">${count.toLocaleString('en-US')}</td><td class="bar"><span class="${severity}" style="width:${width}%"></span></td></tr>`;
+    return html`<tr><th scope="row">${severityMark(severity)}</th><td class="num">${count.toLocaleString('en-US')}</td><td class="bar"><svg aria-hidden="true"><rect width="${width}%" height="100%"/></svg></td></tr>`;
   });
   return html`<table class="severities"><caption>Failures by severity</caption><tbody>${rows}</tbody></table>`;
 }

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+// The parts that pages are made of. They use no inline style and no script, so they work under a strict Content Security Policy.
+export { type Html, html, type Part } from '../html.ts';
+export { type Mark, mark, severityMark } from '../marks.ts';
+export { facts, fold, section } from '../page.ts';
+export { capitalised, plural } from '../report/words.ts';
+export { barsPart, meterPart, type Period, sparkPart } from './charts.ts';
+export { type DiffLine, diffLinesPart } from './diff.ts';
+export {
+  areaField,
+  FORM_TOKEN,
+  filterForm,
+  hiddenField,
+  inputField,
+  postForm,
+  selectField,
+} from './forms.ts';
+export { linesPart, type SignatureLine } from './lines.ts';
+export { type Cell, type Column, type Table, tableCsv, tableOf, tablePart } from './table.ts';
+export {
+  commandPart,
+  emptyPart,
+  headline,
+  type Link,
+  listed,
+  olderPart,
+  shortDigest,
+  tabsPart,
+} from './text.ts';
+export { dayText, durationText, type Moment, timePart } from './time.ts';

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// The addresses by which pages link to each other. Foreign text is encoded, so a name with a slash stays one segment.
+
+type Query = Readonly<Record<string, string | number | undefined>>;
+
+const encoded = (text: string): string => encodeURIComponent(text.toWellFormed());
+
+/** Adds a query to a path. Undefined and empty values are left out. */
+export function withQuery(path: string, query: Query = {}): string {
+  const pairs = Object.entries(query).flatMap(([name, value]) =>
+    value === undefined || value === '' ? [] : [`${name}=${encoded(String(value))}`],
+  );
+  return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`;
+}
+
+/** The filters of the list of decisions. `from` and `to` are RFC 3339 or dates. */
+export type DecisionsQuery = Partial<
+  Record<
+    | 'environment'
+    | 'verdict'
+    | 'phase'
+    | 'rule'
+    | 'project'
+    | 'team'
+    | 'group'
+    | 'requester'
+    | 'set'
+    | 'from'
+    | 'to'
+    | 'before',
+    string | number | undefined
+  >
+>;
+
+export const ADDRESSES = {
+  overview: () => '/ui',
+  organisation: () => '/ui/organisation',
+  exceptions: () => '/ui/exceptions',
+  deployments: (environment?: string) =>
+    environment === undefined ? '/ui/deployments' : `/ui/deployments/${encoded(environment)}`,
+  change: (environment: string, set: string) =>
+    `/ui/deployments/${encoded(environment)}/changes/${encoded(set)}`,
+  decisions: (query?: DecisionsQuery) => withQuery('/ui/decisions', query),
+  decision: (id: string) => `/ui/decisions/${encoded(id)}`,
+  approvals: () => '/ui/approvals',
+  /** The page on which a change is approved or rejected. */
+  approval: (environment: string, set: string) =>
+    `/ui/approvals/${encoded(environment)}/changes/${encoded(set)}`,
+  /** The page of a waiver, on which it is also approved. */
+  waiver: (environment: string, id: string) => `/ui/approvals/${encoded(environment)}/waivers/${encoded(id)}`,
+  /** The form to ask for a waiver of one finding. */
+  newWaiver: (
+    environment: string,
+    finding: { readonly rule: string; readonly object: string; readonly decision: string },
+  ) => withQuery(`/ui/approvals/${encoded(environment)}/waive`, finding),
+  compliance: () => '/ui/compliance',
+  policies: () => '/ui/policies',
+  rule: (id: string) => `/ui/policies/rules/${encoded(id)}`,
+} as const;

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// What people have signed, as pages need it. ui/people implements it.
+import type { Gathered } from '../../engine/people/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+
+/** An approval that counts now. */
+export interface GivenApproval {
+  readonly person: string;
+  readonly how: 'key' | 'login' | 'forge';
+  readonly time?: string;
+  /** For an imported approval: where it was given, such as `GitLab merge request 42`. */
+  readonly source?: string;
+}
+
+/** One role of an environment's approval rules, for one change. */
+export interface RoleState {
+  readonly role: string;
+  readonly count: number;
+  readonly given: readonly GivenApproval[];
+  /** The people who can still approve in this role. */
+  readonly able: readonly string[];
+  /** People of the role who cannot, such as the requester. */
+  readonly excluded: readonly { readonly person: string; readonly why: string }[];
+}
+
+/** How far a change is approved. */
+export interface ApprovalState {
+  /** `unneeded`: the environment asks for none. `approved`: enough people have signed, so a new check would count them. */
+  readonly state: 'unneeded' | 'waiting' | 'approved' | 'rejected';
+  readonly roles: readonly RoleState[];
+  readonly rejections: readonly { readonly person: string; readonly time: string; readonly reason: string }[];
+}
+
+export interface People {
+  /** The signed statements of an environment, from the Project's folder and its record sources. Cached until they change. */
+  gathered(environment: string): Promise<Gathered>;
+  /** The approvals of the decision's set as they stand now, counted by the same code as in `check`. */
+  approvalsOf(decision: DecisionPredicate): Promise<ApprovalState>;
+  close(): Promise<void>;
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// The index of the ledger that lists and counts come from. ui/records implements it.
+import type { Row } from '../../attest/ledger/reading/rows.ts';
+import type { Verdict } from '../../engine/decide/decision.ts';
+import type { Scope } from './visitor.ts';
+
+/** The columns of one record. They are read from its statement; the signature is verified on the record's own page. */
+export interface IndexedRecord {
+  /** The number in the ledger, from 0. */
+  readonly entry: number;
+  /** SHA-256 (hex) of the statement. */
+  readonly digest: string;
+  readonly predicateType: string;
+  readonly kind: 'decision' | 'applied' | 'delivery-event' | 'other';
+  readonly id?: string;
+  /** RFC 3339. */
+  readonly time?: string;
+  readonly phase?: string;
+  readonly verdict?: Verdict;
+  readonly basis?: string;
+  readonly environment?: string;
+  readonly application?: string;
+  /** The repository in the job's id token, or else the application. */
+  readonly project?: string;
+  /** The group or owner of that repository, or else the first group of the requester among the Project's people. */
+  readonly group?: string;
+  /** The team label of the objects where inputs are kept, or else their namespace. */
+  readonly team?: string;
+  readonly requester?: string;
+  /** SHA-256 (hex) of the set of objects. */
+  readonly set?: string;
+  /** The id of the first object, and the number of all objects. */
+  readonly object?: string;
+  readonly objects?: number;
+  /** Rules with a finding that blocks, that warns, and that was waived or exempted. */
+  readonly failed: readonly string[];
+  readonly warned: readonly string[];
+  readonly waived: readonly string[];
+  /** Whether the decision is a denial that only missing approvals cause. Such a decision does not count as a denial in statistics. */
+  readonly isPending: boolean;
+}
+
+/** Selects records. All members must match. */
+export interface RecordFilter {
+  readonly scope: Scope;
+  readonly kind?: IndexedRecord['kind'] | undefined;
+  readonly id?: string | undefined;
+  readonly digest?: string | undefined;
+  readonly phase?: string | undefined;
+  /** `deny` leaves out pending decisions. */
+  readonly verdict?: Verdict | 'pending' | undefined;
+  readonly application?: string | undefined;
+  readonly project?: string | undefined;
+  readonly group?: string | undefined;
+  readonly team?: string | undefined;
+  readonly requester?: string | undefined;
+  readonly set?: string | undefined;
+  /** A rule that failed, warned or was waived. */
+  readonly rule?: string | undefined;
+  /** Milliseconds of Unix time, both inclusive. */
+  readonly from?: number | undefined;
+  readonly to?: number | undefined;
+}
+
+/** What decisions can be counted by. `day` is a date in UTC, such as `2026-12-17`. */
+export type CountKey = 'day' | 'environment' | 'phase' | 'project' | 'group' | 'team' | 'rule';
+
+/** The decisions with one combination of keys. Counted by `rule`, the numbers are decisions in which that rule failed, warned or was waived. */
+export interface Counted {
+  readonly keys: Readonly<Partial<Record<CountKey, string>>>;
+  readonly decisions: number;
+  readonly denied: number;
+  readonly pending: number;
+  readonly errors: number;
+  readonly warned: number;
+  readonly waived: number;
+}
+
+/** Selects the decisions to count. Times are widened to whole days in UTC. */
+export type CountFilter = Pick<
+  RecordFilter,
+  'scope' | 'phase' | 'project' | 'group' | 'team' | 'rule' | 'from' | 'to'
+>;
+
+/** One page of a list, the newest first. `next` is the value of `before` for the next page. */
+export interface RecordPage {
+  readonly records: readonly IndexedRecord[];
+  readonly next?: number;
+}
+
+export interface RecordIndex {
+  /** How many records of the ledger are indexed, and why the last reading failed, if it did. */
+  progress(): { readonly done: number; readonly total: number; readonly trouble?: string };
+  /** Reads the records that the ledger has now. The index also does this by itself every second. */
+  catchUp(): Promise<void>;
+  list(
+    filter: RecordFilter,
+    page: { readonly limit: number; readonly before?: number | undefined },
+  ): RecordPage;
+  count(filter: CountFilter, by: readonly CountKey[]): readonly Counted[];
+  /** The stored row with its statement; undefined if retention has removed it. Rejects with {AttestError} LEDGER_* */
+  row(entry: number): Promise<Row | undefined>;
+  close(): Promise<void>;
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// Everything that the pages read. Each section receives a `Site` and returns its routes.
+import type { Rows } from '../../attest/ledger/reading/rows.ts';
+import type { Host } from '../../project/host.ts';
+import type { Installation } from '../../project/installation.ts';
+import type { LedgerPlace } from '../../project/ledger/place.ts';
+import type { Found } from '../../project/project.ts';
+import type { ClusterApi } from '../../webhook/cluster/api.ts';
+import type { Log } from '../../webhook/log.ts';
+import type { Changes } from './changes.ts';
+import type { ServerLink } from './link.ts';
+import type { People } from './people.ts';
+import type { RecordIndex } from './records.ts';
+
+/** Tells live pages and caches that something has changed. */
+export interface Updates {
+  announce(subject: 'records' | 'statements' | 'project' | 'cluster'): void;
+  /** Returns the function that ends the listening. */
+  listen(listener: (subject: Parameters<Updates['announce']>[0]) => void): () => void;
+}
+
+/** The sources of a site. */
+export interface Sources {
+  /** The Project in use now; undefined if the server has none. */
+  found(): Found | undefined;
+  readonly place: LedgerPlace;
+  /** The rows of the ledger, with its archive. They stay open, so callers never close them. Rejects with {AttestError} LEDGER_* */
+  rows(): Promise<Rows>;
+  readonly host: Host;
+  readonly installation: Installation;
+  readonly log: Log;
+  readonly updates: Updates;
+  /** Absent for `countersign status`, which reads the ledger without a server. */
+  readonly server?: ServerLink;
+  /** Absent if no cluster is configured. */
+  readonly cluster?: ClusterApi;
+}
+
+/** The sources, and the views of them that sections share. */
+export interface Site extends Sources {
+  readonly records: RecordIndex;
+  readonly people: People;
+  readonly changes: Changes;
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { Updates } from './site.ts';
+
+export function openUpdates(): Updates {
+  const listeners = new Set<Parameters<Updates['listen']>[0]>();
+  return {
+    announce: (subject) => {
+      for (const listener of listeners) listener(subject);
+    },
+    listen: (listener) => {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+  };
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The environments that somebody may see. Only `all` includes records without an environment. */
+export type Scope = 'all' | readonly string[];
+
+/** Somebody who has proved who they are. */
+export interface Visitor {
+  /** `login`: by the provider. `local`: by the one-time address, which only views. `job`: by an id token, only for `/v1`. */
+  readonly how: 'login' | 'local' | 'job';
+  /** The name to show: a person of the Project, or the subject of a job. */
+  readonly name: string;
+  /** The name among the Project's people. Only a login has one. */
+  readonly person?: string;
+  readonly scope: Scope;
+  /** The environments in which a rule of the Project lets this person sign something. Empty without a login. */
+  readonly approves: readonly string[];
+  /** An administrator also sees the health of the server. The role does not allow signing. */
+  readonly isAdministrator: boolean;
+  /** The value of the token against forgery in this visitor's forms. */
+  readonly formToken: string;
+  /** The user and groups that a cluster knows this visitor as. Only a login has them. */
+  readonly clusterUser?: { readonly user: string; readonly groups: readonly string[] };
+}
+
+/** Whether the scope includes an environment. */
+export const sees = (scope: Scope, environment: string | undefined): boolean =>
+  scope === 'all' || (environment !== undefined && scope.includes(environment));
+
+/** Narrows a scope to one environment, if one is named. The result is never wider than the scope. */
+export function narrowed(scope: Scope, environment: string | undefined): Scope {
+  if (environment === undefined) return scope;
+  return sees(scope, environment) ? [environment] : [];
+}
