@@ -6,13 +6,17 @@ describe('a template', () => {
   it('escapes every value, in text and in attributes', () => {
     const text = `<b a="1" b='2'>&`;
     expect(html`<p title="${text}">${text}</p>`.text).toBe(
-      `<p title="${'&#60;b a=&#34;1&#34; b=&#39;2&#39;&#62;&#38;'}">&#60;b a=&#34;1&#34; b=&#39;2&#39;&#62;&#38;</p>`,
+      `<p title="${'&lt;b a=&quot;1&quot; b=&#39;2&#39;&gt;&amp;'}">&lt;b a=&quot;1&quot; b=&#39;2&#39;&gt;&amp;</p>`,
     );
   });
 
   it('keeps HTML, joins lists, and leaves nothing for undefined', () => {
     const items = ['a', '<'].map((item) => html`<li>${item}</li>`);
-    expect(html`${items}${undefined}${trusted('<hr>')}${3}`.text).toBe('<li>a</li><li>&#60;</li><hr>3');
+    expect(html`${items}${undefined}${trusted('<hr>')}${3}`.text).toBe('<li>a</li><li>&lt;</li><hr>3');
+  });
+
+  it('shows a character reference in foreign text as it was typed', () => {
+    expect(html`${'&#60;'}`.text).toBe('&amp;&#35;60;');
   });
 
   it('shows hidden characters, and gives a pipeline no command', () => {

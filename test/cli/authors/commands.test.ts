@@ -81,7 +81,7 @@ describe('policy doc', () => {
       '<!-- written by countersign policy doc -->\n',
     ]);
     expect(read('site/a.b.html')).toContain(
-      '<p>See <a href="a.c.html">c</a>, this and &#60;i&#62;that&#60;/i&#62;.</p>',
+      '<p>See <a href="a.c.html">c</a>, this and &lt;i&gt;that&lt;/i&gt;.</p>',
     );
     expect(read('site/index.html')).toContain('<td><a href="a.b.html"><code>a.b</code></a></td>');
 
