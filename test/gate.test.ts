@@ -37,6 +37,14 @@ describe('the plan of the gate', () => {
     ]);
   });
 
+  it('runs the suite with the most changed files first', () => {
+    expect(named(seven, 5, ['engine/f/a.ts', 'engine/c/a.ts', 'engine/c/b.ts'])).toEqual([
+      'c: changed',
+      'f: changed',
+      'a: turn',
+    ]);
+  });
+
   it('begins with another suite at each commit, so that none is always the last', () => {
     const everything = seven.map(({ about }) => about[0] ?? '');
     const firsts = [0, 1, 2, 3, 4, 5, 6].map((commits) => named(seven, commits, everything)[0]);
@@ -45,8 +53,8 @@ describe('the plan of the gate', () => {
 
   it('starts a suite only when it will be done in time', () => {
     const one = suite('a', 'engine');
-    expect(fits({ suite: one, reason: 'changed' }, 65)).toBe(true);
-    expect(fits({ suite: one, reason: 'changed' }, 65.1)).toBe(false);
+    expect(fits({ suite: one, reason: 'changed' }, 34)).toBe(true);
+    expect(fits({ suite: one, reason: 'changed' }, 34.1)).toBe(false);
     expect(fits({ suite: one, reason: 'turn' }, 30)).toBe(true);
     expect(fits({ suite: one, reason: 'turn' }, 30.1)).toBe(false);
     expect(fits({ suite: one, reason: 'all' }, 600)).toBe(true);

@@ -206,8 +206,8 @@ export const SUITES: readonly Suite[] = [
   {
     name: 'pages in a browser',
     command: npm('test:browser'),
-    about: ['pages', 'test/browser'],
-    minutes: 4,
+    about: ['pages', 'ui', 'reports', 'cli/demo', 'test/browser'],
+    minutes: 6,
   },
   {
     name: 'bundles: OPA, Conftest and a registry',
