@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { join } from 'node:path';
-import { openReader, openSearch, type Reader, type Row, type Search } from '../../attest/index.ts';
-import { digestOfStatement } from '../../engine/record/revocation.ts';
+import { openReader, openSearch, type Reader, type Search } from '../../attest/index.ts';
 import { TERMS_VERSION, termsOf } from '../../engine/record/summary.ts';
 import { oneLine } from '../../pages/escape/log.ts';
 import { messageOf } from '../../project/cause.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import { openRows } from '../../project/ledger/place.ts';
+import { searchingLists } from '../../reports/ledger/artefacts.ts';
 import type { Args } from '../args.ts';
 import type { Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
-import { searchingLists } from './artefacts.ts';
 import { findLedger } from './place.ts';
 
 /** Opens the ledger that the flags name, for reading, and closes it when the work is done. */
@@ -26,12 +25,6 @@ export async function withReader<T>(
   } finally {
     await rows.close();
   }
-}
-
-/** Whether a later record revokes this one (`record.revoked`). */
-export async function isRevoked({ payload }: Row, search: Search): Promise<boolean> {
-  const terms = [[{ name: 'revokes', value: digestOfStatement(payload) }]];
-  return (await search.page({ terms, limit: 1 })).rows.length > 0;
 }
 
 /** Opens the index beside the ledger and updates it. If the folder cannot be written, the index is kept in memory. */

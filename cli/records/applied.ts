@@ -5,7 +5,7 @@ import { EngineError } from '../../engine/index.ts';
 import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
 import { decisionOf } from '../../engine/record/predicate.ts';
 import { summaryOf } from '../../engine/record/summary.ts';
-import { appliedOf, appliedText } from '../ledger/delivered.ts';
+import { appliedOf, appliedText } from '../../reports/ledger/delivered.ts';
 import { withSearch } from '../ledger/reading.ts';
 
 /** Only the newest statement of each cluster is shown, so older ones need not be read. */

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page, Reader, Row, Search, SigstoreBundle } from '../../attest/index.ts';
@@ -8,12 +9,13 @@ import { summaryOf } from '../../engine/record/summary.ts';
 import { jsonText } from '../../pages/escape/json.ts';
 import { writeAnswer, writing } from '../../project/files/whole.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
+import { isRevoked } from '../../reports/ledger/revoked.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { PASSWORD_FLAG } from '../flags/signing.ts';
 import type { Io } from '../io.ts';
-import { isRevoked, withReader, withSearch } from '../ledger/reading.ts';
+import { withReader, withSearch } from '../ledger/reading.ts';
 import { openSummaries } from '../report/summaries.ts';
 import { lineOf, printed } from './lines.ts';
 import { QUERY_FLAGS, queryOf } from './query.ts';

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-// The reports for auditors. sample.ts draws a sample of changes, evidence.ts packs the evidence for a framework, vsa.ts signs the
-// summary of an allowed change, and verify.ts checks a sample or a pack. controls/ decides the status of each control.
+// The commands for auditors: their flags and their text for a terminal. The reports themselves are made in reports/.
 // cli/verbs.ts loads the file of one verb at a time.
 export {};

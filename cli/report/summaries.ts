@@ -6,13 +6,13 @@ import { summaryOf } from '../../engine/record/vsa.ts';
 import { oneLine } from '../../pages/escape/log.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import { openPlace } from '../../project/ledger/state.ts';
+import { checksOf } from '../../reports/ledger/held.ts';
+import { recordedIn } from '../../reports/ledger/recorded.ts';
 import type { Args } from '../args.ts';
 import { keyRequest } from '../flags/signing.ts';
 import type { Io } from '../io.ts';
 import { givenBy } from '../ledger/given.ts';
-import { checksOf } from '../ledger/held.ts';
 import { findLedger } from '../ledger/place.ts';
-import { recordedIn } from '../ledger/recorded.ts';
 import { openKey } from '../sign/key.ts';
 
 /** Signs the summaries of records. */

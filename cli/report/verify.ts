@@ -9,16 +9,16 @@ import { EngineError } from '../../engine/index.ts';
 import { isLarge, writeListing } from '../../engine/record/listing.ts';
 import { oneLine } from '../../pages/escape/log.ts';
 import { readLarge, readSource } from '../../project/files/read.ts';
+import type { Believed } from '../../reports/ledger/ended.ts';
+import { faultOf } from '../../reports/ledger/held.ts';
+import { type Recorded, recordedFrom } from '../../reports/ledger/recorded.ts';
+import { deliveryFileFault, isDeliveryPath } from '../../reports/packs/delivery.ts';
+import { PACK_LIMITS } from '../../reports/packs/proofs.ts';
+import { REPORT_PREDICATE_TYPE, SUMS, SUMS_BUNDLE } from '../../reports/packs/sealed.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
-import type { Believed } from '../ledger/ended.ts';
-import { faultOf } from '../ledger/held.ts';
-import { type Recorded, recordedFrom } from '../ledger/recorded.ts';
 import { withProgress } from '../output/progress.ts';
-import { deliveryFileFault, isDeliveryPath } from './delivery.ts';
-import { PACK_LIMITS } from './proofs.ts';
-import { REPORT_PREDICATE_TYPE, SUMS, SUMS_BUNDLE } from './sealed.ts';
 
 export const verifyReport: Verb = {
   name: 'verify report',

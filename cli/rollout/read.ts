@@ -3,7 +3,7 @@
 import type { Query, Search, Term } from '../../attest/index.ts';
 import type { FindList } from '../../engine/record/listing.ts';
 import { DECISION_TYPES, type DecisionPredicate, readDecision } from '../../engine/record/predicate.ts';
-import type { Span } from '../ledger/recorded.ts';
+import type { Span } from '../../reports/ledger/recorded.ts';
 import { addRecord, nothingSeen, type Seen, unmappedNamespace } from './seen.ts';
 
 /** What the ledger has about a period. */

@@ -4,7 +4,7 @@ import type { KeptInputs } from '../../attest/index.ts';
 import { bytewise } from '../../engine/decide/finding.ts';
 import type { Rule } from '../../engine/policy/index.ts';
 import { rulesIn } from '../../engine/replay/policy.ts';
-import { WORKLOADS } from '../report/controls/observed.ts';
+import { WORKLOADS } from '../../reports/controls/observed.ts';
 import type { FindStages, Stages } from './schedule.ts';
 import type { RuleSet, Seen } from './seen.ts';
 import { type Outcome, partsOf } from './sighting.ts';

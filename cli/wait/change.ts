@@ -15,11 +15,11 @@ import { verifyChange } from '../../project/changes/verify.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import { statementFiles } from '../../project/people/statements.ts';
 import type { Found } from '../../project/project.ts';
+import { type Recorded, readRecorded, recordedFrom } from '../../reports/ledger/recorded.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { withReader, withSearch } from '../ledger/reading.ts';
-import { type Recorded, readRecorded, recordedFrom } from '../ledger/recorded.ts';
 
 /** The change that is followed, as its record states it. */
 export interface Change extends Awaited {

@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { type Framework, readFramework, shippedFrameworks } from '../../cli/report/controls/framework.ts';
-import { isKnown, mapControls, withKinds } from '../../cli/report/controls/mapping.ts';
-import type { KnownRules } from '../../cli/report/rules.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { shippedCodes } from '../../project/policies/pages.ts';
+import { type Framework, readFramework, shippedFrameworks } from '../../reports/controls/framework.ts';
+import { isKnown, mapControls, withKinds } from '../../reports/controls/mapping.ts';
+import type { KnownRules } from '../../reports/rules/known.ts';
 import { temporaryFolders } from '../attest/fixture.ts';
 
 const policies = resolve('policies');

@@ -21,9 +21,10 @@ import { oneLine } from '../../../pages/escape/log.ts';
 import { codeOf, messageOf } from '../../../project/cause.ts';
 import { listsIn } from '../../../project/ledger/lists.ts';
 import { type LedgerPlace, openRows } from '../../../project/ledger/place.ts';
+import { isRevoked } from '../../../reports/ledger/revoked.ts';
 import { givenBy } from '../../ledger/given.ts';
 import { ledgerPlace } from '../../ledger/place.ts';
-import { isRevoked, withSearch } from '../../ledger/reading.ts';
+import { withSearch } from '../../ledger/reading.ts';
 import type { SigningContext } from '../signing.ts';
 
 /** An earlier state that a set is compared with. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import { readFramework, shippedFrameworks } from '../../report/controls/framework.ts';
-import { unknownControls } from '../../report/controls/unknown.ts';
+import { readFramework, shippedFrameworks } from '../../../reports/controls/framework.ts';
+import { unknownControls } from '../../../reports/controls/unknown.ts';
 import type { AuthoredPolicy } from '../authored.ts';
 import type { Workbench } from '../workbench.ts';
 import { lineOf, type Remark } from './remark.ts';

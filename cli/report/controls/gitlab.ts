@@ -6,12 +6,12 @@ import { AttestError } from '../../../attest/error.ts';
 import { type ExternalControl, type ForgeAccess, setControlStatus } from '../../../attest/forge/index.ts';
 import { type ControlAssessment, statusOfAll } from '../../../pages/controls/assessment.ts';
 import { oneLine } from '../../../pages/escape/log.ts';
+import type { Framework } from '../../../reports/controls/framework.ts';
+import { isKnown } from '../../../reports/controls/mapping.ts';
 import { type Args, about, type Flags, needing } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
 import { readForgeToken } from '../../people/imports/asking.ts';
-import type { Framework } from './framework.ts';
-import { isKnown } from './mapping.ts';
 
 export const GITLAB_FLAGS: Flags = about('external controls of GitLab', {
   'gitlab-control': {

@@ -7,10 +7,10 @@ import { EngineError } from '../../../engine/error.ts';
 import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { locateLedger } from '../../../project/ledger/place.ts';
 import { findProject, stateOf } from '../../../project/project.ts';
+import type { ProjectQuestion } from '../../../reports/controls/assess.ts';
 import type { Args } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
 import { ledgerPlace } from '../../ledger/place.ts';
-import type { ProjectQuestion } from './assess.ts';
 
 type ReportedProject = Pick<ProjectQuestion, 'found' | 'place' | 'project'>;
 

@@ -11,17 +11,19 @@ import {
 import { controlsPage } from '../../../pages/controls/report.ts';
 import { writeAnswer } from '../../../project/files/whole.ts';
 import { findInstallation } from '../../../project/installation.ts';
+import { assessProject } from '../../../reports/controls/assess.ts';
+import { controlsCsv } from '../../../reports/controls/csv.ts';
+import { readFramework, shippedFrameworks } from '../../../reports/controls/framework.ts';
+import { controlsOscal } from '../../../reports/controls/oscal.ts';
+import type { Span } from '../../../reports/ledger/recorded.ts';
 import type { Args, Verb } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { LEDGER_FLAGS } from '../../flags/ledger.ts';
 import type { Io } from '../../io.ts';
-import { type Span, spanOf } from '../../ledger/recorded.ts';
-import { ASSESS_FLAGS, assessProject, type ProjectQuestion } from './assess.ts';
-import { controlsCsv } from './csv.ts';
-import { readFramework, shippedFrameworks } from './framework.ts';
+import { spanOf } from '../../ledger/span.ts';
 import { GITLAB_FLAGS, pushStatus, pushTargets } from './gitlab.ts';
-import { controlsOscal } from './oscal.ts';
 import { allProjects, refuseFresh } from './projects.ts';
+import { ASSESS_FLAGS, questionOf, type Subject } from './question.ts';
 import { controlsText } from './text.ts';
 
 type Writer = (assessment: Assessment, now: Date) => string;
@@ -75,7 +77,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const reader = openYamlReader(installation.toolchain);
   const framework = readFramework(asked, installation.policies, reader);
   const targets = pushTargets(args, io, framework);
-  const assessment = await assess({ args, io, installation, reader, framework, span }).catch(
+  const assessment = await assess({ installation, reader, framework, span }, args, io).catch(
     async (error: unknown) => {
       // Otherwise GitLab would keep showing an earlier pass.
       if (!(error instanceof UsageError)) await pushStatus(targets, [], io);
@@ -98,12 +100,18 @@ const recentSpan = (now: Date): Span => ({
   to: new Date(now.getTime() + 1),
 });
 
-async function assess(question: Omit<ProjectQuestion, 'found' | 'place' | 'project'>): Promise<Assessment> {
-  const { args, reader, framework, span } = question;
+async function assess(
+  subject: Omit<Subject, 'found' | 'place' | 'project'>,
+  args: Args,
+  io: Io,
+): Promise<Assessment> {
+  const { reader, framework, span } = subject;
   const environments: EnvironmentAssessment[] = [];
   for (const project of allProjects(args, reader)) {
     refuseFresh(project);
-    const { problems, environments: own } = await assessProject({ ...question, ...project });
+    const { problems, environments: own } = await assessProject(
+      questionOf({ ...subject, ...project }, args, io),
+    );
     if (problems.length > 0)
       throw new EngineError('POLICY_METADATA', 'the mapping of rules to controls has faults', {
         problems,

@@ -107,7 +107,7 @@ describe('verify report', () => {
   });
 
   it('refuses a list that was rebuilt or is not signed', async () => {
-    const { sumsOf } = await import('../../../cli/report/sealed.ts');
+    const { sumsOf } = await import('../../../reports/packs/sealed.ts');
     const anew = altered((at) => {
       writeFileSync(join(at, 'index.md'), '# all is well\n');
       const rest = filesIn(at).filter((name) => !name.startsWith('SHA256SUMS'));

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
-import type { MappedControl } from '../../../cli/report/controls/mapping.ts';
-import { countKinds } from '../../../cli/report/controls/observed.ts';
-import { assessControl } from '../../../cli/report/controls/status.ts';
-import type { RuleMetadata } from '../../../cli/report/rules.ts';
 import { writeListing } from '../../../engine/record/listing.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
 import type { ControlAssessment } from '../../../pages/controls/assessment.ts';
+import type { MappedControl } from '../../../reports/controls/mapping.ts';
+import { countKinds } from '../../../reports/controls/observed.ts';
+import { assessControl } from '../../../reports/controls/status.ts';
+import type { RuleMetadata } from '../../../reports/rules/known.ts';
 import { hex, statementWith } from '../../engine/record/fixture.ts';
 
 const about = (...evidenceFrom: string[]): RuleMetadata => ({ title: 't', controls: [], evidenceFrom });

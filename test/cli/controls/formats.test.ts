@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { Ajv } from 'ajv';
-import { controlsCsv } from '../../../cli/report/controls/csv.ts';
-import { controlsOscal } from '../../../cli/report/controls/oscal.ts';
 import { controlsText } from '../../../cli/report/controls/text.ts';
 import type { Assessment } from '../../../pages/controls/assessment.ts';
 import { controlsPage } from '../../../pages/controls/report.ts';
+import { controlsCsv } from '../../../reports/controls/csv.ts';
+import { controlsOscal } from '../../../reports/controls/oscal.ts';
 import { assessed, ofKinds } from './fixture.ts';
 
 const idle = assessed({ id: 'baseline/hostPath' }, [ofKinds('ConfigMap')]);

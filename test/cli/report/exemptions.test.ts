@@ -2,13 +2,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { decisionPage } from '../../../cli/explain/decision.ts';
 import { type FormatName, reportIn } from '../../../cli/output/formats.ts';
-import { controlsCsv } from '../../../cli/report/controls/csv.ts';
-import { controlsOscal } from '../../../cli/report/controls/oscal.ts';
 import { controlsText } from '../../../cli/report/controls/text.ts';
 import { decide } from '../../../engine/decide/decision.ts';
 import type { Finding } from '../../../engine/index.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
 import { packPage } from '../../../pages/controls/pack.ts';
+import { controlsCsv } from '../../../reports/controls/csv.ts';
+import { controlsOscal } from '../../../reports/controls/oscal.ts';
 import { hex, statementWith } from '../../engine/record/fixture.ts';
 import { assessed } from '../controls/fixture.ts';
 import { finding, findings } from './answers.ts';

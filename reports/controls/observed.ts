@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads from one record what each rule judged, and what became of its findings.
 
-import { objectsOf } from '../../../engine/record/listing.ts';
-import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
-import type { Figures } from '../../../pages/controls/assessment.ts';
-import type { Recorded } from '../../ledger/recorded.ts';
-import type { KnownRules } from '../rules.ts';
-import { isWaived } from '../waived.ts';
+import { objectsOf } from '../../engine/record/listing.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { Figures } from '../../pages/controls/assessment.ts';
+import type { Recorded } from '../ledger/recorded.ts';
+import type { KnownRules } from '../rules/known.ts';
+import { isWaived } from '../rules/waived.ts';
 
 /** A decision with the number of its objects of each kind. */
 export interface CountedDecision {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The index of an evidence pack, which leads from controls to rules to decisions.
 
-import { exemptionsIn } from '../../../pages/report/exemptions.ts';
-import type { Recorded } from '../../ledger/recorded.ts';
-import { indexOf, isMeant } from '../population.ts';
-import type { KnownRules } from '../rules.ts';
+import { exemptionsIn } from '../../pages/report/exemptions.ts';
+import { indexOf, type Recorded } from '../ledger/recorded.ts';
+import { isMeant } from '../pattern.ts';
+import type { KnownRules } from '../rules/known.ts';
 import type { MappedControl } from './mapping.ts';
 
 /** The evidence for one control. Decisions are named by their ids, in the order of the ledger. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import type { Assessment } from '../../../pages/controls/assessment.ts';
-import { csvLine } from '../../../pages/escape/csv.ts';
-import { countedText } from '../../../pages/report/exemptions.ts';
+import type { Assessment } from '../../pages/controls/assessment.ts';
+import { csvLine } from '../../pages/escape/csv.ts';
+import { countedText } from '../../pages/report/exemptions.ts';
 
 const HEAD =
   'framework,from,to,project,environment,control,title,status,reason,objects,denials,waivers,letThrough,rules,unusedRules,processes,notCovered,exemptions';

@@ -13,9 +13,6 @@ import { digestOfStatement } from '../../engine/record/revocation.ts';
 import { readSource } from '../../project/files/read.ts';
 import { listsBeside, listsIn } from '../../project/ledger/lists.ts';
 import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
-import type { Args } from '../args.ts';
-import { UsageError } from '../exit.ts';
-import type { Io } from '../io.ts';
 import type { Delivered } from './delivered.ts';
 import { type Believed, bundleOf } from './ended.ts';
 
@@ -33,6 +30,10 @@ export interface Span {
   readonly from: Date;
   readonly to: Date;
 }
+
+/** The index of a record in its ledger, as in the audit annotations of the webhook and in `records list`. */
+export const indexOf = ({ bundle }: Recorded): string =>
+  bundle.verificationMaterial.tlogEntries[0]?.logIndex ?? '';
 
 /** Reads a record from a file. @throws {EngineError} RECORD_SHAPE | INPUT_UNREADABLE */
 export function readRecorded(file: string, lists = listsBeside(file)): Recorded {
@@ -161,28 +162,3 @@ const lost = (what: string): AttestError =>
   new AttestError('LEDGER_CORRUPT', `the ledger is damaged: ${what}`, {
     hint: 'countersign records verify lists everything that is missing; restore the ledger from a backup',
   });
-
-/** `--from` and `--to`: dates in UTC, or times. @throws {UsageError} */
-export function spanOf(args: Args, io: Io): Span {
-  const from = timeOf('from', args.text('from'));
-  const to = timeOf('to', args.text('to')) ?? new Date(io.now().getTime() + 1);
-  if (from === undefined) throw new UsageError('--from is missing', 'for example --from 2026-11-01');
-  if (from < to) return { from, to };
-  throw new UsageError(
-    '--to must be after --from',
-    '--to itself is not included: --from 2026-11-01 --to 2026-12-01',
-  );
-}
-
-function timeOf(flag: string, text: string | undefined): Date | undefined {
-  if (text === undefined) return undefined;
-  const form = /^\d{4}-\d\d-\d\d(?:T\d\d:\d\d:\d\d(?:\.\d{1,3})?Z)?$/;
-  const time = form.test(text) ? new Date(text) : undefined;
-  // Node reads 30 February as a day in March.
-  if (time !== undefined && !Number.isNaN(time.getTime()) && time.toISOString().startsWith(text.slice(0, 10)))
-    return time;
-  throw new UsageError(
-    `--${flag} ${JSON.stringify(text)} is not a date`,
-    'use UTC, such as 2026-11-24 or 2026-11-24T12:00:00Z',
-  );
-}

@@ -8,8 +8,7 @@ import type { Check } from '../../engine/record/prove.ts';
 import { oneLine } from '../../pages/escape/log.ts';
 import { markdownCode as code, markdownTable } from '../../pages/escape/markdown.ts';
 import { exemptionText } from '../../pages/report/exemptions.ts';
-import type { Recorded } from '../ledger/recorded.ts';
-import { indexOf } from './population.ts';
+import { indexOf, type Recorded } from '../ledger/recorded.ts';
 import { orReason } from './proofs.ts';
 
 /** When the webhook first admitted an object of a record. */

@@ -1,55 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and verifies the records of one Project, and assesses each of its environments.
 
-import { EngineError, type Problem } from '../../../engine/error.ts';
-import type { EnvironmentAssessment } from '../../../pages/controls/assessment.ts';
-import type { LedgerPlace } from '../../../project/ledger/place.ts';
-import type { Flags } from '../../args.ts';
-import { type Delivered, gapsWithin, type ShownGap } from '../../ledger/delivered.ts';
-import { type Given, givenBy } from '../../ledger/given.ts';
-import { checksOf } from '../../ledger/held.ts';
+import { EngineError, type Problem } from '../../engine/error.ts';
+import type { EnvironmentAssessment } from '../../pages/controls/assessment.ts';
+import type { LedgerPlace } from '../../project/ledger/place.ts';
+import { type Delivered, gapsWithin, type ShownGap } from '../ledger/delivered.ts';
+import type { Given } from '../ledger/given.ts';
+import { checksOf } from '../ledger/held.ts';
 import {
   type Recorded,
   recordedBetween,
   type Span,
   statedBetween,
   withoutRevoked,
-} from '../../ledger/recorded.ts';
-import { isMeant } from '../population.ts';
-import { codesIn, findRules, type KnownRules, type RulesQuestion } from '../rules.ts';
+} from '../ledger/recorded.ts';
+import { codesIn, findRules, type KnownRules, type RulesQuestion } from '../rules/known.ts';
 import type { Framework } from './framework.ts';
 import { type MappedControl, mapControls, withKinds } from './mapping.ts';
 import { countKinds } from './observed.ts';
 import { assessControl } from './status.ts';
 import { refuseUnknown, unknownControls, unknownRules } from './unknown.ts';
 
-/** The flags that `report controls` and `report evidence` share. */
-export const ASSESS_FLAGS: Flags = {
-  framework: {
-    value: 'NAME|FILE',
-    help: 'cis-kubernetes, dora, iso27001, nis2, nist-800-53, nist-ssdf, nsa-cisa, pci-dss, pss, slsa, soc2, or a file of your own controls',
-  },
-  env: {
-    value: 'PATTERN',
-    help: "only environments whose name matches, with * for any characters: 'production/*'",
-  },
-  from: { value: 'DATE', help: 'include decisions from this time on (2026-11-24, or a time in UTC)' },
-  to: { value: 'DATE', help: 'include decisions before this time (default now)' },
-  trust: {
-    value: 'FILE',
-    help: "keys and logs that you trust (default: those of the Project if it names logs, else trust.json of the state folder with the Project's keys)",
-  },
-  policy: {
-    value: 'PATH',
-    multiple: true,
-    help: 'further policies with rules that the controls name, such as earlier policies',
-  },
-};
-
 export interface ProjectQuestion extends Omit<RulesQuestion, 'state' | 'records'> {
   readonly framework: Framework;
   readonly span: Span;
   readonly place: LedgerPlace;
+  readonly given: Given;
+  /** Whether the report is about an environment. Records without one are asked about with undefined. */
+  readonly isAsked: (environment: string | undefined) => boolean;
   /** The name of the Project in the report. */
   readonly project: string | undefined;
 }
@@ -72,10 +50,7 @@ export interface AssessedProject {
  * Rejects with {EngineError} INPUT_EMPTY | POLICY_METADATA, or {AttestError} LEDGER_… | TRUST_…
  */
 export async function assessProject(question: ProjectQuestion): Promise<AssessedProject> {
-  const { args, io, found, framework, span, place, project } = question;
-  const given = givenBy(args, { found, state: place.state, now: io.now() });
-  const pattern = args.text('env');
-  const isAsked = (name: string | undefined): boolean => pattern === undefined || isMeant(pattern, name);
+  const { found, framework, span, place, project, given, isAsked } = question;
   const { records: all, delivered } = await statedBetween(place, span, given);
   const gaps = gapsWithin(delivered, span, given).filter(({ environments }) => environments.some(isAsked));
   const records = all.filter((one) => isAsked(environmentOf(one)));

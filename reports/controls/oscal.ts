@@ -6,12 +6,12 @@ import type {
   Assessment,
   ControlAssessment,
   EnvironmentAssessment,
-} from '../../../pages/controls/assessment.ts';
-import { environmentName, tallyOf, UNRECORDED } from '../../../pages/controls/words.ts';
-import { jsonText } from '../../../pages/escape/json.ts';
-import { oneLine } from '../../../pages/escape/log.ts';
-import { markdownText } from '../../../pages/escape/markdown.ts';
-import { countedText } from '../../../pages/report/exemptions.ts';
+} from '../../pages/controls/assessment.ts';
+import { environmentName, tallyOf, UNRECORDED } from '../../pages/controls/words.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { oneLine } from '../../pages/escape/log.ts';
+import { markdownText } from '../../pages/escape/markdown.ts';
+import { countedText } from '../../pages/report/exemptions.ts';
 
 const NAMESPACE = 'https://countersign.dev/ns/oscal';
 /** The namespace for URLs of RFC 9562. */

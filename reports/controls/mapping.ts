@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Joins the controls of a framework with the rules that name them. Every report takes its mapping from here.
 
-import { isMeant } from '../population.ts';
-import type { KnownRules } from '../rules.ts';
+import { isMeant } from '../pattern.ts';
+import type { KnownRules } from '../rules/known.ts';
 import type { Control, Framework } from './framework.ts';
 
 /** A control with the codes of all rules that give evidence for it, in order. */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds misspelt names on both sides of the mapping: rules in a controls file, and controls in the metadata of a rule.
 
-import { EngineError, type Location, type Problem } from '../../../engine/error.ts';
-import { nearest } from '../../../engine/schema/suggest.ts';
-import type { RegoSource } from '../../../engine/toolchain/rego.ts';
-import { isMeant } from '../population.ts';
-import type { RulesWithSources } from '../rules.ts';
+import { EngineError, type Location, type Problem } from '../../engine/error.ts';
+import { nearest } from '../../engine/schema/suggest.ts';
+import type { RegoSource } from '../../engine/toolchain/rego.ts';
+import { isMeant } from '../pattern.ts';
+import type { RulesWithSources } from '../rules/known.ts';
 import type { Framework } from './framework.ts';
 import { idsIn, isKnown } from './mapping.ts';
 

@@ -5,18 +5,8 @@ import { hash } from 'node:crypto';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import { readSource } from '../../project/files/read.ts';
-import { UsageError } from '../exit.ts';
-import type { Recorded } from '../ledger/recorded.ts';
-
-/** The index of a record in its ledger, as in the audit annotations of the webhook and in `records list`. */
-export const indexOf = ({ bundle }: Recorded): string =>
-  bundle.verificationMaterial.tlogEntries[0]?.logIndex ?? '';
-
-/** Whether a pattern matches an environment; `*` stands for any characters. */
-export function isMeant(pattern: string, environment: string | undefined): boolean {
-  const expression = pattern.split('*').map((part) => part.replace(/[\\^$.+?()[\]{}|/]/g, '\\$&'));
-  return environment !== undefined && new RegExp(`^${expression.join('.*')}$`, 's').test(environment);
-}
+import { UsageError } from '../../project/usage.ts';
+import { indexOf, type Recorded } from '../ledger/recorded.ts';
 
 /**
  * Draws the `count` records with the smallest SHA-256 of `<seed>:<decision id>`. Anyone with the same seed and population draws

@@ -3,13 +3,13 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { at, isRecord, textAt, textsAt } from '../../../attest/members.ts';
-import type { SchemaFault } from '../../../engine/context/schema.ts';
-import { EngineError, type Problem } from '../../../engine/error.ts';
-import { type Location, locate, readDocuments } from '../../../engine/manifest/index.ts';
-import { nearest } from '../../../engine/schema/suggest.ts';
-import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
-import { readSource } from '../../../project/files/read.ts';
+import { at, isRecord, textAt, textsAt } from '../../attest/members.ts';
+import type { SchemaFault } from '../../engine/context/schema.ts';
+import { EngineError, type Problem } from '../../engine/error.ts';
+import { type Location, locate, readDocuments } from '../../engine/manifest/index.ts';
+import { nearest } from '../../engine/schema/suggest.ts';
+import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { readSource } from '../../project/files/read.ts';
 import { PROCESS_NAMES } from './processes.ts';
 
 /** One clause of a framework. In codes of rules, `*` stands for any characters. */

@@ -7,10 +7,10 @@ import {
   type Figures,
   type RuleAssessment,
   statusOfAll,
-} from '../../../pages/controls/assessment.ts';
-import { type CountedExemption, exemptionsIn } from '../../../pages/report/exemptions.ts';
-import { plural } from '../../../pages/report/words.ts';
-import { isWaived } from '../waived.ts';
+} from '../../pages/controls/assessment.ts';
+import { type CountedExemption, exemptionsIn } from '../../pages/report/exemptions.ts';
+import { plural } from '../../pages/report/words.ts';
+import { isWaived } from '../rules/waived.ts';
 import type { MappedControl } from './mapping.ts';
 import {
   type CountedDecision,

@@ -21,13 +21,10 @@ import { rulesIn } from '../../engine/replay/policy.ts';
 import { SCHEMA_RULES } from '../../engine/schema/index.ts';
 import { openRegoToolchain, type RegoSource, type RegoToolchain } from '../../engine/toolchain/rego.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
-import { oneLine } from '../../pages/escape/log.ts';
+import type { BundleSettings } from '../../project/bundles/settings.ts';
 import type { Installation } from '../../project/installation.ts';
 import { readPolicies } from '../../project/policies/sources.ts';
 import type { Found } from '../../project/project.ts';
-import type { Args } from '../args.ts';
-import { bundleSettings } from '../flags/bundles.ts';
-import type { Io } from '../io.ts';
 import type { Recorded } from '../ledger/recorded.ts';
 
 const DEADLINE_MS = 60_000;
@@ -74,8 +71,11 @@ export interface KnownRules {
 
 /** What is needed to find rules. */
 export interface RulesQuestion {
-  readonly args: Args;
-  readonly io: Io;
+  /** Policies besides those of the Project, as `--policy` names them. */
+  readonly policies: readonly string[];
+  readonly bundles: BundleSettings;
+  /** Is told about a policy of the Project that cannot be read. */
+  readonly warn: (text: string) => void;
   readonly installation: Installation;
   readonly reader: YamlReader;
   readonly found: Found | undefined;
@@ -126,7 +126,7 @@ export const codesIn = (records: readonly Recorded[]): readonly string[] =>
 async function rulesOfToday(
   question: RulesQuestion,
 ): Promise<{ readonly shipped: readonly Rule[]; readonly own: readonly RulesWithSources[] }> {
-  const { args, io, installation, found } = question;
+  const { policies, warn, installation, found } = question;
   const toolchain = openRegoToolchain({ directory: installation.toolchain, deadlineMs: DEADLINE_MS });
   try {
     const files = readRegoSources(join(installation.policies, 'rules'));
@@ -136,14 +136,14 @@ async function rulesOfToday(
       const sources = inVersion(await sourcesAt(path, question), version);
       own.push({ sources, rules: await rulesFrom(sources, namespaces, { toolchain, installation }) });
     };
-    for (const path of args.list('policy')) await read(path, { names: [], all: true });
+    for (const path of policies) await read(path, { names: [], all: true });
     for (const { path, namespaces: names, regoVersion } of found?.project.policies ?? [])
       try {
         await read(path, names === undefined ? DEFAULT_NAMESPACES : { names, all: false }, regoVersion);
       } catch (error) {
         // A report about the past must not need a registry, nor policies of today that compile.
         if (!(error instanceof EngineError || error instanceof AttestError)) throw error;
-        io.err(`warning: ${oneLine(`cannot read the rules of ${JSON.stringify(path)}: ${error.message}`)}\n`);
+        warn(`cannot read the rules of ${JSON.stringify(path)}: ${error.message}`);
       }
     return { shipped, own };
   } finally {
@@ -168,12 +168,9 @@ async function rulesFrom(
   return rulesOf([...own, ...libraries], namespaces, toolchain);
 }
 
-async function sourcesAt(
-  path: string,
-  { args, io, found, reader }: RulesQuestion,
-): Promise<readonly RegoSource[]> {
+async function sourcesAt(path: string, { bundles, reader }: RulesQuestion): Promise<readonly RegoSource[]> {
   // In reports, `--trust` is about records and `--env` is a pattern, so neither applies to bundles.
-  const { trustFile: _trust, environment: _environment, ...settings } = bundleSettings(args, io, found);
+  const { trustFile: _trust, environment: _environment, ...settings } = bundles;
   const ofAnyAge = { ...settings, isAnyAge: true as const };
   return (await readPolicies([path], () => ofAnyAge, { yaml: () => reader })).sources;
 }

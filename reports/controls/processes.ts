@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The processes that records give evidence for. A new process is a new row of PROCESSES.
 
-import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
-import { plural } from '../../../pages/report/words.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { plural } from '../../pages/report/words.ts';
 import { isStopped, NOTES } from './observed.ts';
 
 type Test = (decision: DecisionPredicate) => boolean;

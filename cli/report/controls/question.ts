@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// The flags that `report controls` and `report evidence` share, and the question that they ask.
+import type { ProjectQuestion } from '../../../reports/controls/assess.ts';
+import { isMeant } from '../../../reports/pattern.ts';
+import type { Args, Flags } from '../../args.ts';
+import { bundleSettings } from '../../flags/bundles.ts';
+import { hostOf, type Io } from '../../io.ts';
+import { givenBy } from '../../ledger/given.ts';
+
+export const ASSESS_FLAGS: Flags = {
+  framework: {
+    value: 'NAME|FILE',
+    help: 'cis-kubernetes, dora, iso27001, nis2, nist-800-53, nist-ssdf, nsa-cisa, pci-dss, pss, slsa, soc2, or a file of your own controls',
+  },
+  env: {
+    value: 'PATTERN',
+    help: "only environments whose name matches, with * for any characters: 'production/*'",
+  },
+  from: { value: 'DATE', help: 'include decisions from this time on (2026-11-24, or a time in UTC)' },
+  to: { value: 'DATE', help: 'include decisions before this time (default now)' },
+  trust: {
+    value: 'FILE',
+    help: "keys and logs that you trust (default: those of the Project if it names logs, else trust.json of the state folder with the Project's keys)",
+  },
+  policy: {
+    value: 'PATH',
+    multiple: true,
+    help: 'further policies with rules that the controls name, such as earlier policies',
+  },
+};
+
+/** The part of a question that does not come from `ASSESS_FLAGS`. */
+export type Subject = Omit<ProjectQuestion, 'given' | 'isAsked' | 'policies' | 'bundles' | 'warn'>;
+
+/** @throws {AttestError} TRUST_UNREADABLE | TRUST_SHAPE */
+export function questionOf(subject: Subject, args: Args, io: Io): ProjectQuestion {
+  const { found, place } = subject;
+  const pattern = args.text('env');
+  return {
+    ...subject,
+    given: givenBy(args, { found, state: place.state, now: io.now() }),
+    isAsked: (name) => pattern === undefined || isMeant(pattern, name),
+    policies: args.list('policy'),
+    bundles: bundleSettings(args, io, found),
+    warn: hostOf(io).warn,
+  };
+}

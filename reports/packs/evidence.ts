@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+// The files of an evidence pack: controls, rules, decisions, records with their proofs, and keys.
+import { join } from 'node:path';
+import { isLarge } from '../../engine/record/listing.ts';
+import { type PackedDecision, packPage } from '../../pages/controls/pack.ts';
+import { jsonText } from '../../pages/escape/json.ts';
+import { markdownCode as code, markdownTable, markdownText } from '../../pages/escape/markdown.ts';
+import { type AssessedProject, noRecords } from '../controls/assess.ts';
+import { controlsCsv } from '../controls/csv.ts';
+import type { Framework } from '../controls/framework.ts';
+import { type ControlEvidence, evidenceFor, listed } from '../controls/listed.ts';
+import { appliedOf, type Delivered, type ShownGap } from '../ledger/delivered.ts';
+import type { Given } from '../ledger/given.ts';
+import { flagsOf } from '../ledger/held.ts';
+import { type Recorded, type Span, withoutRevoked } from '../ledger/recorded.ts';
+import { unsignedLines, waivedLine } from '../rules/waived.ts';
+import { deliveryFiles, deliveryPath, gapLines, provedText } from './delivery.ts';
+import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
+
+/** The subject of a pack, and whether its list of files will be signed. */
+export interface PackRequest {
+  readonly framework: Framework;
+  readonly span: Span;
+  readonly isSigned: boolean;
+}
+
+/** All files of a pack but its seal. @throws {EngineError} INPUT_EMPTY */
+export function evidenceFiles(
+  assessed: AssessedProject,
+  { framework, span, isSigned }: PackRequest,
+): readonly OutFile[] {
+  const { given, records, failing, environments, delivered, gaps } = assessed;
+  const [first] = records;
+  if (first === undefined) throw noRecords();
+  const evidence = evidenceFor(assessed.controls, records, assessed.rules.actsAtAdmission);
+  const assessment = { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
+  const example = { decision: first.decision, key: keyFileOf(first, given) };
+  const applied = new Map(records.map((record) => [record, appliedOf(record.decision, delivered)]));
+  const stated = [...[...applied.values()].flat(), ...gaps.flatMap(({ statements }) => statements)];
+  const pack = { framework, span, evidence, records, failing, applied, gaps, given };
+  const page = packPage({ assessment, decisions: statesOf(pack), isSigned, example });
+  return [
+    { path: 'index.html', text: page },
+    { path: 'controls.csv', text: controlsCsv(assessment) },
+    { path: 'index.json', text: indexText(pack) },
+    { path: 'report.md', text: reportText(pack) },
+    ...records.flatMap((record) => recordFiles(join('records', record.decision.id), record)),
+    ...deliveryFiles(stated),
+    ...trustFiles(given),
+  ];
+}
+
+function statesOf({ records, failing, applied, given }: Pack): readonly PackedDecision[] {
+  const [invalid, standing] = [new Set(failing), new Set(withoutRevoked(records, records))];
+  return records.map((record) => {
+    const state = standing.has(record) ? 'valid' : 'revoked';
+    return {
+      decision: record.decision,
+      state: invalid.has(record) ? 'invalid' : state,
+      applied: (applied.get(record) ?? []).map((one) => provedText(one, given)),
+    };
+  });
+}
+
+interface Pack {
+  readonly framework: Framework;
+  readonly span: Span;
+  readonly evidence: readonly ControlEvidence[];
+  readonly records: readonly Recorded[];
+  readonly failing: readonly Recorded[];
+  /** For each decision, what the webhook of each cluster last stated about its set. */
+  readonly applied: ReadonlyMap<Recorded, readonly Delivered[]>;
+  readonly gaps: readonly ShownGap[];
+  readonly given: Given;
+}
+
+function indexText({ framework, span, evidence, records, failing, applied, gaps, given }: Pack): string {
+  const statuses = [...applied].flatMap(([{ decision }, some]) =>
+    some.map((one) => ({ decision: decision.id, status: provedText(one, given), file: deliveryPath(one) })),
+  );
+  const coverageGaps = gaps.map(({ text, environments, statements }) => ({
+    environments,
+    gap: text,
+    files: statements.map(deliveryPath),
+  }));
+  const index = {
+    apiVersion: 'countersign.dev/v1alpha1',
+    kind: 'EvidencePack',
+    framework: framework.name,
+    from: span.from.toISOString(),
+    to: span.to.toISOString(),
+    controls: evidence,
+    decisions: records.map(listed),
+    failing: failing.map(({ decision }) => decision.id),
+    ...(statuses.length > 0 && { applied: statuses }),
+    ...(coverageGaps.length > 0 && { coverageGaps }),
+  };
+  return `${jsonText(index, 2)}\n`;
+}
+
+function reportText({ framework, span, evidence, records, failing, gaps, given }: Pack): string {
+  const standing = withoutRevoked(records, records);
+  const verdicts = (verdict: string): number =>
+    standing.filter(({ decision }) => decision.verdict === verdict).length;
+  const revoked = records.length - standing.length;
+  const [first] = records;
+  return `${[
+    `# Evidence for ${code(framework.name)}`,
+    '',
+    `From ${span.from.toISOString()} up to ${span.to.toISOString()}: ${records.length} decisions, ${verdicts('allow')} allowed, ${verdicts('deny')} denied, ${verdicts('error')} without an answer${revoked === 0 ? '' : `, ${revoked} allowed and revoked`}.`,
+    waivedLine(records),
+    ...unsignedLines(records),
+    ...failing.map(({ decision }) => `\n**The record of ${decision.id} does not hold.**`),
+    ...gapLines(gaps),
+    ...evidence.flatMap(({ id, title, rules }) => [
+      '',
+      `## ${markdownText(id)}: ${markdownText(title)}`,
+      '',
+      ...(rules.length === 0
+        ? ['No rule of this control was evaluated: there is no evidence.']
+        : [
+            ...markdownTable(
+              ['rule', 'decisions that passed:', 'decisions with findings:'],
+              rules.map(({ rule, actsAt, held, found }) => [
+                `${code(rule)}${actsAt === undefined ? '' : ' (acts only at admission)'}`,
+                `${held.length}`,
+                `${found.length}`,
+              ]),
+            ),
+          ]),
+    ]),
+    '',
+    '## How to verify',
+    '',
+    '`index.json` leads from controls to rules to decisions to records; each record has its signature and its proof of inclusion.',
+    '',
+    '```sh',
+    ...(first === undefined
+      ? []
+      : [
+          `countersign verify record records/${first.decision.id}/record.json --trust trust.json${flagsOf(first, given)}`,
+        ]),
+    'cosign verify-blob-attestation --key keys/NAME.pub --bundle records/ID/record.json --trusted-root trusted_root.json \\',
+    '  --type https://countersign.dev/attestation/deployment-decision/v1 records/ID/set.txt',
+    '```',
+    ...(records.some(({ decision }) => isLarge(decision.set))
+      ? ['', 'The records of large changes have the type `…/deployment-decision/v2`.']
+      : []),
+  ].join('\n')}\n`;
+}
