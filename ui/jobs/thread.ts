@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// Each job gets a new thread, so its memory is returned when it ends, and a job that never ends can be stopped.
+import { deserialize } from 'node:v8';
+import { Worker } from 'node:worker_threads';
+import { codeOf } from '../../project/cause.ts';
+import { failureEvent, failureOf, type Log } from '../../webhook/log.ts';
+import type { FromThread, JobFailure, Outcome, Runner } from './job.ts';
+
+const HEAP_MIB = 512;
+const MIB = 1024 * 1024;
+const MEASURE_EVERY_MS = 500;
+
+const STOPPED: JobFailure = { code: 'JOB_STOPPED', message: 'the work ended without an answer' };
+
+/**
+ * Runs the worker file once for each question. The thread inherits the environment, which holds the credentials of a database.
+ * @param heapMib the limit for its objects, and again for its buffers
+ */
+export function inThread<Question, Answer>(
+  file: URL,
+  log: Log,
+  heapMib = HEAP_MIB,
+): Runner<Question, Answer> {
+  const exhausted = { code: 'JOB_MEMORY', message: `the work needs more than ${heapMib} MiB of memory` };
+  return async (workerData, { signal, onProgress }) => {
+    const resourceLimits = { maxOldGenerationSizeMb: heapMib };
+    const worker = new Worker(file, { workerData, resourceLimits, execArgv: [] });
+    const { promise, resolve } = Promise.withResolvers<Outcome<Answer>>();
+    const fail = (failure: JobFailure): void => resolve({ state: 'failed', failure });
+    const stop = (): void => fail(STOPPED);
+    worker.on('message', (message: FromThread) => {
+      if ('progress' in message) return onProgress(message.progress);
+      if ('answer' in message)
+        return resolve({ state: 'done', answer: deserialize(message.answer), bytes: message.answer.length });
+      const { code, message: text } = message.failure;
+      if (code === 'INTERNAL')
+        log({ level: 'error', event: 'failure', about: 'job', code, message: text, ...message.frames });
+      fail(message.failure);
+    });
+    worker.on('error', (error) => {
+      if (codeOf(error) === 'ERR_WORKER_OUT_OF_MEMORY') return fail(exhausted);
+      log(failureEvent(error, { about: 'job' }));
+      fail(failureOf(error));
+    });
+    worker.on('exit', stop);
+    signal.addEventListener('abort', stop);
+    // The limit of V8 does not count buffers. A thread that has not started yet, or has ended, cannot be measured.
+    const measuring = setInterval(async () => {
+      const heap = await worker.getHeapStatistics().catch(() => undefined);
+      if ((heap?.external_memory ?? 0) > heapMib * MIB) fail(exhausted);
+    }, MEASURE_EVERY_MS);
+    try {
+      return await promise;
+    } finally {
+      clearInterval(measuring);
+      signal.removeEventListener('abort', stop);
+      await worker.terminate();
+    }
+  };
+}
