@@ -255,6 +255,11 @@ export const FINDING_HELP = {
     cause: 'The environment requires approvals of exactly these objects, and some are missing.',
     cure: 'Ask a person with the role in the message to run `countersign approve PATH --env NAME --key FILE`. People who requested or wrote the change do not count.',
   },
+  'approval.rejected': {
+    cause:
+      'A person who may approve in this environment has rejected exactly these objects. The message has the reason.',
+    cure: 'Change the objects, or ask that person to run `countersign revoke REJECTION --reason TEXT --env NAME --key FILE`. Approvals, waivers and break-glass do not lift a rejection.',
+  },
   'approval.requester': {
     cause: 'Nobody proved who requests the change, so the requester could also be the approver.',
     cure: 'Sign the record with the key of a person in the Project: `--record FILE --key FILE`. To accept a name without proof, set `requester: asserted` for the environment.',

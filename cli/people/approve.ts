@@ -178,6 +178,11 @@ async function approveStatement(path: string, context: SigningContext): Promise<
       `${JSON.stringify(path)} is ${target.kind === 'approval' ? 'an approval' : 'a revocation'}`,
       'approve the objects or the statement that it refers to',
     );
+  if (target.kind === 'rejection')
+    throw new UsageError(
+      'a rejection takes no approval',
+      `to lift it, ${target.person} runs countersign revoke ${path}`,
+    );
   if (target.kind === 'set-revocation' || target.kind === 'rollback' || target.kind === 'reinstatement')
     throw new UsageError(
       `a ${target.kind} takes no approval`,

@@ -2,6 +2,13 @@
 import { type ApprovalRule, isAmong, type Person } from '../context/people.ts';
 import { bytewise, type Finding } from '../decide/finding.ts';
 import type { Imported } from './imported.ts';
+import {
+  REJECTED_RULE,
+  type Rejection,
+  rejectedText,
+  rejectionRemedy,
+  rejectionsOfSet,
+} from './rejection.ts';
 
 /** An approval with a valid signature, as plain values. */
 export interface Approval {
@@ -41,6 +48,8 @@ export interface ApprovalDuty {
   readonly requester: 'verified' | 'asserted';
   readonly projectDigest: string;
   readonly given: readonly Approval[];
+  /** The rejections in force. Absent if there are none. */
+  readonly rejections?: readonly Rejection[];
 }
 
 /** Why an approval is not counted. */
@@ -220,7 +229,7 @@ export const WORDS = {
   counted: 'is counted only once',
 } as const satisfies Record<Exclusion, string>;
 
-/** The findings about missing approvals and an unproved requester. They deny; they are never errors. */
+/** The findings about rejections, missing approvals and an unproved requester. They deny; they are never errors. */
 export function approvalFindings(
   count: ApprovalCount,
   duty: ApprovalDuty,
@@ -251,8 +260,12 @@ export function approvalFindings(
   });
   const isKnown =
     requester !== undefined && (requester.trust === 'verified' || duty.requester === 'asserted');
-  if (isKnown) return missing;
+  const rejected = rejectionsOfSet(duty, setDigest).map((one) =>
+    finding(REJECTED_RULE, rejectedText(one, `sha256:${setDigest}`), rejectionRemedy(one)),
+  );
+  if (isKnown) return [...rejected, ...missing];
   return [
+    ...rejected,
     ...missing,
     finding(
       REQUESTER_RULE,
@@ -265,4 +278,5 @@ export function approvalFindings(
 }
 
 /** Whether a rule is about approvals. Findings of such a rule concern the signatures, not the objects. */
-export const isApprovalRule = (rule: string): boolean => rule === APPROVAL_RULE || rule === REQUESTER_RULE;
+export const isApprovalRule = (rule: string): boolean =>
+  rule === APPROVAL_RULE || rule === REQUESTER_RULE || rule === REJECTED_RULE;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
 import type { Finding } from '../decide/finding.ts';
+import { REJECTED_RULE } from './rejection.ts';
 
 /** A break-glass that enough people have signed, as plain values. */
 export interface BreakGlass {
@@ -37,11 +38,12 @@ const ELSEWHERE = /^environment\./;
 /**
  * Turns every denial into a warning that names the break-glass statement. Denials about objects of another environment stay. Errors stay
  * too: if something could not be evaluated, no person can take responsibility for the result.
+ * A rejection stays as well, because only its signer may lift it.
  * Records name the statement that let a finding through in `waiver`, also for a break-glass.
  */
 export const throughBrokenGlass = (findings: readonly Finding[], { id }: BreakGlass): readonly Finding[] =>
   findings.map((finding) =>
-    finding.result === 'fail' && !ELSEWHERE.test(finding.rule)
+    finding.result === 'fail' && !ELSEWHERE.test(finding.rule) && finding.rule !== REJECTED_RULE
       ? { ...finding, result: 'warn', waiver: id }
       : finding,
   );

@@ -3,7 +3,7 @@ import { decodeAnyBase64 } from '../../attest/base64.ts';
 import { parseFile, parseStrict } from '../../attest/json.ts';
 import { at } from '../../attest/members.ts';
 import type { KeyUse } from '../../attest/trust/index.ts';
-import { kindOf, type StatementKind, statementId } from './statement.ts';
+import { kindOf, type StatementKind, statementId, typeOf } from './statement.ts';
 
 /** What an envelope claims to contain. Nothing of it is verified. */
 export interface Claimed {
@@ -16,7 +16,20 @@ export interface Claimed {
 }
 
 /** Kinds of statements that restrict. If such a statement is lost, more is allowed. */
-export const HOLDING: ReadonlySet<StatementKind> = new Set(['release-lock', 'revocation', 'set-revocation']);
+export const HOLDING: ReadonlySet<StatementKind> = new Set([
+  'release-lock',
+  'revocation',
+  'set-revocation',
+  'rejection',
+]);
+
+/** Kinds of statements that take effect on earlier decisions. */
+export const TAKING_BACK: ReadonlySet<StatementKind> = new Set(['revocation', 'set-revocation', 'rejection']);
+
+/** Whether a statement revokes a rejection. Such a revocation allows more, while every other revocation restricts. */
+export const liftsRejection = ({ kind, predicate }: Pick<Claimed, 'kind' | 'predicate'>): boolean =>
+  kind === 'revocation' && at(predicate, 'statementType') === typeOf('rejection');
+
 /** Roles of approvals that approve another statement instead of a set of objects. */
 const ROLE_USES: Readonly<Record<string, KeyUse>> = {
   waiver: 'waiver',
@@ -25,6 +38,7 @@ const ROLE_USES: Readonly<Record<string, KeyUse>> = {
 };
 const KIND_USES = {
   approval: 'approval',
+  rejection: 'approval',
   waiver: 'waiver',
   'break-glass': 'break-glass',
   'release-lock': 'lock',
@@ -75,6 +89,7 @@ export function usesToRevoke(
   uses: ReadonlyMap<string, KeyUse> | undefined,
 ): readonly KeyUse[] {
   const revoked = kindOf(String(at(predicate, 'statementType')));
+  if (revoked === 'rejection') return [KIND_USES.rejection];
   if (revoked === undefined || revoked === 'revocation' || HOLDING.has(revoked)) return [];
   if (revoked === 'rollback') return OPERATING_USES;
   const use = uses?.get(String(subject));

@@ -8,6 +8,7 @@ import { type BreakGlass, environmentDigest } from './break_glass.ts';
 import { usesOf } from './claimed.ts';
 import { authorsOf, type Imported, isAccepted } from './imported.ts';
 import { type ReleaseLock, weakens } from './lock.ts';
+import { type Rejection, roleFault } from './rejection.ts';
 import {
   isSigned,
   readSigned,
@@ -34,7 +35,7 @@ export interface Gathered {
 export interface GatherFrame extends Pick<SignedFrame, 'trust' | 'at'> {
   readonly project: Project;
   readonly environment: Environment;
-  /** Revocations after this time are ignored, because nobody knew of them yet. Absent: every revocation applies. */
+  /** Revocations and rejections after this time are ignored, because nobody knew of them yet. Absent: every revocation applies. */
   readonly knownUntil?: Date;
 }
 
@@ -62,12 +63,13 @@ export function gather(files: readonly StatementFile[], frame: GatherFrame): Gat
   const { knownUntil } = frame;
   const signed = [...known.values()].filter(
     (one) =>
-      (one.kind !== 'revocation' && one.kind !== 'set-revocation') ||
+      (one.kind !== 'revocation' && one.kind !== 'set-revocation' && one.kind !== 'rejection') ||
       knownUntil === undefined ||
       new Date(one.statement.predicate.time) <= knownUntil,
   );
   const book = bookOf(signed, people);
   const locks = locksOf(book, at, notes);
+  const rejections = rejectionsOf(book, environment, notes);
   return {
     standing: {
       waivers: waiversOf(book, project.waivers, notes),
@@ -84,6 +86,7 @@ export function gather(files: readonly StatementFile[], frame: GatherFrame): Gat
               requester: environment.requester ?? 'verified',
               projectDigest: project.digest,
               given: approvalsOf(book, frame),
+              ...(rejections.length === 0 ? {} : { rejections }),
             },
           }),
     },
@@ -190,6 +193,24 @@ function approvalsOf(book: Book, frame: GatherFrame): readonly Approval[] {
       ...(book.isRevoked(one) ? { isRevoked: true as const } : {}),
     };
   });
+}
+
+/** The rejections in force, the oldest first. */
+function rejectionsOf(book: Book, environment: Environment, notes: string[]): readonly Rejection[] {
+  return book
+    .of('rejection')
+    .filter((one) => !book.isRevoked(one))
+    .flatMap(({ id, person, how, file, statement: { subject, predicate } }): Rejection[] => {
+      const { role, reason, time } = predicate;
+      // Only a server knows a signer who has left the Project. That server checked the role when it first saw the rejection.
+      const hasLeft = !book.people.some(({ name }) => name === person);
+      const fault = hasLeft ? undefined : roleFault({ person, role }, environment, book.people);
+      if (fault === undefined)
+        return [{ id, person, how, role, reason, time, digest: subject[0]?.digest.sha256 ?? '' }];
+      notes.push(`rejection ${JSON.stringify(file)} does not count: ${fault}`);
+      return [];
+    })
+    .sort((a, b) => Date.parse(a.time) - Date.parse(b.time) || (a.id + a.person < b.id + b.person ? -1 : 1));
 }
 
 function importedOf(

@@ -4,7 +4,16 @@ import type { KeyUse, Trust } from '../../attest/trust/index.ts';
 import { verifyEnvelope } from '../../attest/verify/envelope.ts';
 import { type Person, personOfIdentity, personOfKey } from '../context/people.ts';
 import { EngineError } from '../error.ts';
-import { type Claimed, claimedBy, HOLDING, useOf, usesToRevoke, usesToSign } from './claimed.ts';
+import {
+  type Claimed,
+  claimedBy,
+  HOLDING,
+  liftsRejection,
+  TAKING_BACK,
+  useOf,
+  usesToRevoke,
+  usesToSign,
+} from './claimed.ts';
 import { type Imported, sourceOf } from './imported.ts';
 import { readStatementOf, type Statement, type StatementKind, statementId, typeOf } from './statement.ts';
 
@@ -49,13 +58,21 @@ export type Signed = { readonly [K in StatementKind]: SignedOf<K> }[StatementKin
 /**
  * Returns a function that says whether a statement was revoked. Revoking an approval also revokes earlier approvals of the same objects by
  * the same person, because the person would still count through the other one. Revoking a set revokes all its earlier
- * approvals. An approval that is signed later is valid.
+ * approvals. An approval that is signed later is valid. A rejection can be revoked only by its own signer.
  */
 export function revocationsOf(all: readonly Signed[]): (one: Signed) => boolean {
   const [revoked, withdrawn] = [revokedAt(all, false), revokedAt(all, true)];
   const isTakenBack = takenBackBy(all);
   const last = takenBackAt(all);
+  const lifted = new Set(
+    all.flatMap((one) =>
+      one.kind === 'revocation' && liftsRejection({ kind: one.kind, predicate: one.statement.predicate })
+        ? [`${one.statement.subject[0]?.digest.sha256} ${one.person}`]
+        : [],
+    ),
+  );
   return (one) => {
+    if (one.kind === 'rejection') return lifted.has(`${one.id} ${one.person}`);
     const id = idOf(one);
     // A key that may only import approvals can revoke only imported ones.
     if (revoked.has(id) || (one.how === 'forge' && withdrawn.has(id))) return true;
@@ -139,7 +156,7 @@ const actOf = (imported: Imported): string =>
 export interface Unsigned {
   readonly file: string;
   readonly reason: string;
-  /** Whether the file may restrict something, so that ignoring it could allow more. True for locks, revocations and unreadable files. */
+  /** Whether the file may restrict something, so that ignoring it could allow more. True for locks, revocations, rejections and unreadable files. */
   readonly isHolding: boolean;
 }
 
@@ -162,7 +179,8 @@ export function readSigned(file: StatementFile, frame: SignedFrame): Signed | Un
   if (claimed === undefined)
     return { file: name, reason: 'it is not a statement of a known kind and version', isHolding: true };
   const { kind, predicate } = claimed;
-  const refused = (reason: string): Unsigned => ({ file: name, reason, isHolding: HOLDING.has(kind) });
+  const isHolding = HOLDING.has(kind) && !liftsRejection(claimed);
+  const refused = (reason: string): Unsigned => ({ file: name, reason, isHolding });
   const uses = kind === 'revocation' ? usesToRevoke(claimed, frame.uses) : usesToSign(kind, predicate);
   const [use] = uses;
   if (use === undefined) return refused('it revokes a statement that cannot be revoked');
@@ -290,6 +308,8 @@ export function signedOf(
   switch (kind) {
     case 'approval':
       return { ...about, kind, statement: readStatementOf(kind, bytes) };
+    case 'rejection':
+      return { ...about, kind, statement: readStatementOf(kind, bytes) };
     case 'waiver':
       return { ...about, kind, statement: readStatementOf(kind, bytes) };
     case 'revocation':
@@ -308,11 +328,11 @@ export function signedOf(
 }
 
 /**
- * The time at which the key must be valid: now. For a revocation it is the time in the statement, so that the revocation outlives its key.
- * A signer could choose that time, but a revocation can only restrict.
+ * The time at which the key must be valid: now. For a revocation or a rejection it is the time in the statement, so that the statement
+ * outlives its key. A signer could choose that time, so this holds only for statements that restrict.
  */
 function timeFor(kind: StatementKind, predicate: unknown, now: Date): Date {
   const time = Date.parse(String(at(predicate, 'time')));
-  const isRevocation = kind === 'revocation' || kind === 'set-revocation';
-  return isRevocation && Number.isFinite(time) ? new Date(Math.min(time, now.getTime())) : now;
+  const outlivesKey = TAKING_BACK.has(kind) && !liftsRejection({ kind, predicate });
+  return outlivesKey && Number.isFinite(time) ? new Date(Math.min(time, now.getTime())) : now;
 }

@@ -6,6 +6,7 @@ import { parseJson } from '../../attest/parse.ts';
 import approvalSchema from '../../docs/schemas/approval-v1.json' with { type: 'json' };
 import breakGlassSchema from '../../docs/schemas/break-glass-v1.json' with { type: 'json' };
 import reinstatementSchema from '../../docs/schemas/reinstatement-v1.json' with { type: 'json' };
+import rejectionSchema from '../../docs/schemas/rejection-v1.json' with { type: 'json' };
 import releaseLockSchema from '../../docs/schemas/release-lock-v1.json' with { type: 'json' };
 import revocationSchema from '../../docs/schemas/revocation-v1.json' with { type: 'json' };
 import rollbackSchema from '../../docs/schemas/rollback-v1.json' with { type: 'json' };
@@ -34,6 +35,12 @@ export interface Predicates {
     readonly comment?: string;
     /** The origin of an approval that was given in a forge instead of being signed by the person. */
     readonly imported?: Imported;
+  };
+  readonly rejection: {
+    readonly environment: string;
+    readonly role: string;
+    readonly reason: string;
+    readonly time: string;
   };
   readonly waiver: {
     readonly environment: string;
@@ -102,6 +109,7 @@ const SCHEMAS = {
   'set-revocation': setRevocationSchema,
   rollback: rollbackSchema,
   reinstatement: reinstatementSchema,
+  rejection: rejectionSchema,
 } as const satisfies Record<StatementKind, object>;
 const MAX_BYTES = 256 * 1024;
 const MAX_FAULTS = 5;
@@ -125,6 +133,7 @@ export const STATEMENT_KINDS: readonly StatementKind[] = [
   'set-revocation',
   'rollback',
   'reinstatement',
+  'rejection',
 ];
 
 /** The id of a statement: SHA-256 of its bytes in lower-case hex. It does not depend on who signed the statement. */

@@ -36,8 +36,14 @@ export interface PulledBundle {
   readonly release?: Uint8Array;
 }
 
+/** The settings that decide how registries are reached. */
+export type RegistrySettings = Pick<
+  BundleSettings,
+  'plainHttp' | 'privateHosts' | 'tokenServices' | 'registries' | 'host'
+>;
+
 /** The access to registries: the user's stored credentials, and the rules from the flags and the Project. */
-export const registryAccess = (settings: BundleSettings): RegistryAccess => ({
+export const registryAccess = (settings: RegistrySettings): RegistryAccess => ({
   ...registryRules(settings),
   credentials: readDockerConfigs(dockerConfigs(settings.host)),
 });
@@ -82,7 +88,7 @@ export function registryRules({
   privateHosts,
   registries = [],
   tokenServices = [],
-}: BundleSettings): Omit<RegistryAccess, 'credentials'> {
+}: RegistrySettings): Omit<RegistryAccess, 'credentials'> {
   const own = registries
     .filter((registry) => registry.private === true)
     .flatMap(({ host, tokenServices: services = [] }) => [host, ...services].map(withoutPort));

@@ -33,6 +33,7 @@ const DEADLINE_MS = 60_000;
 export const OWN_RULES: readonly string[] = [
   ...SCHEMA_RULES,
   'approval.missing',
+  'approval.rejected',
   'approval.requester',
   'lock.changed',
   'lock.role',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What people have signed, as pages need it. ui/people implements it.
-import type { Gathered } from '../../engine/people/index.ts';
+import type { Gathered, StatementFile } from '../../engine/people/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 
 /** An approval that counts now. */
@@ -29,12 +29,19 @@ export interface ApprovalState {
   readonly state: 'unneeded' | 'waiting' | 'approved' | 'rejected';
   readonly roles: readonly RoleState[];
   readonly rejections: readonly { readonly person: string; readonly time: string; readonly reason: string }[];
+  /** Why the count may be wrong, such as a folder that cannot be read. Show it. The state is never `approved` then. */
+  readonly trouble?: string;
 }
 
 export interface People {
-  /** The signed statements of an environment, from the Project's folder and its record sources. Cached until they change. */
+  /** The signed statements of an environment, from the Project's folder and its record sources. Cached until they change.
+   * A reading that failed is named in `standing.unverified`. An unknown environment has no statements. */
   gathered(environment: string): Promise<Gathered>;
   /** The approvals of the decision's set as they stand now, counted by the same code as in `check`. */
   approvalsOf(decision: DecisionPredicate): Promise<ApprovalState>;
+  /** The files behind `gathered`, with the proofs of their logins. */
+  files(): Promise<readonly StatementFile[]>;
+  /** Reads the statements again now. A file that was just published counts until the server has polled its source. */
+  refresh(published?: StatementFile): Promise<void>;
   close(): Promise<void>;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Everything that the pages read. Each section receives a `Site` and returns its routes.
 import type { Rows } from '../../attest/ledger/reading/rows.ts';
+import type { RegistrySettings } from '../../project/bundles/registry.ts';
 import type { Host } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
@@ -32,6 +33,8 @@ export interface Sources {
   readonly updates: Updates;
   /** Absent for `countersign status`, which reads the ledger without a server. */
   readonly server?: ServerLink;
+  /** The flags for reaching registries. Absent: only the Project's settings apply. */
+  readonly registry?: Pick<RegistrySettings, 'plainHttp' | 'privateHosts' | 'tokenServices'>;
   /** Absent if no cluster is configured. */
   readonly cluster?: ClusterApi;
 }

@@ -58,7 +58,7 @@ export async function standingNow(
 }
 
 /** The state of the files. Undefined if it cannot be determined; reading the files then reports the error. */
-function stateOf(found: Found, published: readonly StatementFile[]): string | undefined {
+export function stateOf(found: Found, published: readonly StatementFile[]): string | undefined {
   const folder = statementsFolder(found);
   const keys = loginIssuer(found.project)?.jwks.file;
   try {
@@ -76,7 +76,7 @@ function stateOf(found: Found, published: readonly StatementFile[]): string | un
  * The time at which the same files may give another result: when a key becomes valid or invalid, or when the release of a lock ends. The
  * judge itself checks all other end times.
  */
-function endOf({ locks }: Standing, { project }: Found, nowMs: number): number {
+export function endOf({ locks }: Standing, { project }: Found, nowMs: number): number {
   const times = [
     ...trustOf(project).keys.flatMap(({ notBefore, notAfter, revokedAt }) => [
       notBefore,

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+// Counts the approvals of a checked set with the code of `check`, and finds the people who can still approve.
+import type { Trust } from '../../attest/trust/index.ts';
+import type { Project } from '../../engine/context/project.ts';
+import {
+  type Approval,
+  type ApprovalDuty,
+  type ChangeOrigin,
+  countApprovals,
+  type Gathered,
+  type Imported,
+  REJECTED_RULE,
+  rejectionsOfSet,
+  signatoriesOf,
+  WORDS,
+} from '../../engine/people/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { trustOf } from '../../project/people/standing.ts';
+import type { ApprovalState, GivenApproval, RoleState } from '../site/index.ts';
+
+/** The requester of a record, and the authors that the record names. A record names an author only if that author has approved. */
+export function originOf({ requester, approvalRule }: DecisionPredicate): ChangeOrigin {
+  const authors = (approvalRule?.excluded ?? [])
+    .filter(({ why }) => why === 'author')
+    .map(({ person }) => person);
+  // Counting uses only the name of the requester.
+  return {
+    authors,
+    ...(requester && { requester: { id: requester.id, trust: requester.trust, how: 'flag' } }),
+  };
+}
+
+const VIA = {
+  'merge-request': 'GitLab merge request',
+  deployment: 'GitLab deployment',
+  'pull-request': 'GitHub pull request',
+  run: 'GitHub run',
+} as const;
+
+/** The place of an imported approval, such as `GitLab merge request 42`. */
+export const forgeText = ({ via, number }: Imported): string => `${VIA[via]} ${number}`;
+
+const isMet = ({ given, count }: RoleState): boolean => given.length >= count;
+
+/** The approvals that a record itself counted. Use this for a change that was released, because its approvals expire later. */
+export function recordedApprovals({ approvalRule, findings }: DecisionPredicate): ApprovalState {
+  if (approvalRule === undefined) return { state: 'unneeded', roles: [], rejections: [] };
+  const roles = approvalRule.required.map(({ role, count }) => ({
+    role,
+    count,
+    given: approvalRule.got
+      .filter((one) => one.role === role)
+      .map(({ person, how = 'key' }) => ({ person, how })),
+    able: [],
+    excluded: [],
+  }));
+  const isRejected = findings.some(({ rule }) => rule === REJECTED_RULE);
+  return {
+    state: isRejected ? 'rejected' : roles.every(isMet) ? 'approved' : 'waiting',
+    roles,
+    rejections: [],
+  };
+}
+
+interface StateFrame {
+  readonly project: Project;
+  readonly gathered: Gathered;
+  readonly now: Date;
+}
+
+// A list of changes asks the same of each change.
+const trusts = new WeakMap<Project, Trust>();
+const bySet = new WeakMap<ApprovalDuty, ReadonlyMap<string, readonly Approval[]>>();
+
+export function approvalState(
+  decision: DecisionPredicate,
+  { project, gathered, now }: StateFrame,
+): ApprovalState {
+  const { approvals: duty, unverified } = gathered.standing;
+  if (duty === undefined) return { state: 'unneeded', roles: [], rejections: [] };
+  const trust = trusts.get(project) ?? trustOf(project);
+  const sets = bySet.get(duty) ?? Map.groupBy(duty.given, ({ digest }) => digest);
+  trusts.set(project, trust);
+  bySet.set(duty, sets);
+  const [environment, setDigest] = [decision.scope.environment ?? '', decision.set.digest.sha256];
+  const [given, asked] = [sets.get(setDigest) ?? [], originOf(decision)];
+  const { got } = countApprovals({ ...duty, given }, { environment, setDigest, time: now, asked });
+  const authors = [...asked.authors, ...given.flatMap(({ imported }) => imported?.authorNames ?? [])];
+  const counted = given.filter(({ id, person }) =>
+    got.some((one) => one.digest === id && one.person === person),
+  );
+  const roles = duty.rules.map(({ role, count, from }): RoleState => {
+    const own = counted.filter((one) => one.role === role);
+    const others = signatoriesOf(project, trust, { from, uses: ['approval'], environment, now })
+      .filter(({ name }) => !own.some(({ person }) => person === name))
+      .map(({ name: person, by }) => {
+        if (person === asked.requester?.id) return { person, why: WORDS.requester };
+        if (authors.includes(person)) return { person, why: WORDS.author };
+        if (by.length === 0) return { person, why: 'has no valid key or login for approvals' };
+        const other = counted.find((one) => one.person === person);
+        const rule = duty.rules.find((one) => one.role === other?.role);
+        // A spare approval in another role does not keep its signer from filling this one.
+        const isNeeded =
+          rule !== undefined && counted.filter((one) => one.role === rule.role).length <= rule.count;
+        return { person, why: isNeeded ? `counts once, and has approved as ${rule.role}` : '' };
+      });
+    return {
+      role,
+      count,
+      given: own.map(givenOf).sort((a, b) => Date.parse(a.time) - Date.parse(b.time)),
+      able: others.filter(({ why }) => why === '').map(({ person }) => person),
+      excluded: others.filter(({ why }) => why !== ''),
+    };
+  });
+  const rejections = rejectionsOfSet(duty, setDigest).map(({ person, time, reason }) => ({
+    person,
+    time,
+    reason,
+  }));
+  const [trouble] = unverified;
+  const isApproved = trouble === undefined && roles.every(isMet);
+  const state = rejections.length > 0 ? 'rejected' : isApproved ? 'approved' : 'waiting';
+  return { state, roles, rejections, ...(trouble === undefined ? {} : { trouble }) };
+}
+
+const givenOf = ({ person, how, time, imported }: Approval): GivenApproval & { readonly time: string } => ({
+  person,
+  how,
+  time: imported?.approvedAt ?? time,
+  ...(imported && { source: forgeText(imported) }),
+});

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+// Every waiver that somebody has requested. The engine lists only those with an approval.
+import type { Project } from '../../engine/context/project.ts';
+import {
+  type Gathered,
+  isWaivable,
+  type Predicates,
+  revocationsOf,
+  scopeDigest,
+  signatoriesOf,
+  type Waiver,
+} from '../../engine/people/index.ts';
+import { trustOf } from '../../project/people/standing.ts';
+
+/** A signed request for a waiver. `notBefore` and `expires` are the requested times. */
+export type WaiverRequest = Predicates['waiver'] & {
+  readonly id: string;
+  readonly requester: string;
+  readonly how: 'key' | 'login' | 'forge';
+  /** `invalid`: no approval could make it count. */
+  readonly state: 'waiting' | 'approved' | 'expired' | 'revoked' | 'invalid';
+  /** The waiver as the engine applies it, once it has an approval. */
+  readonly waiver?: Waiver;
+  /** The people who can approve it. */
+  readonly able: readonly string[];
+};
+
+/** The requests of one environment, the oldest first. */
+export function waiverRequests(
+  { signed, standing }: Gathered,
+  project: Project,
+  now: Date,
+): readonly WaiverRequest[] {
+  const requests = signed.filter((one) => one.kind === 'waiver');
+  const [first] = requests;
+  if (first === undefined) return [];
+  const isRevoked = revocationsOf(signed);
+  const { environment } = first.statement.predicate;
+  const question = { from: project.waivers?.from ?? [], uses: ['waiver'], environment, now } as const;
+  const approvers = signatoriesOf(project, trustOf(project), question).filter(({ by }) => by.length > 0);
+  const isOver = ({ expires }: { readonly expires: string }): boolean => now.getTime() >= Date.parse(expires);
+  return requests
+    .map((one): WaiverRequest => {
+      const { id, person: requester, how, statement } = one;
+      const { predicate, subject } = statement;
+      const waiver = standing.waivers.find((each) => each.id === id && each.requester === requester);
+      const able = approvers.map(({ name }) => name).filter((name) => name !== requester);
+      const about = { ...predicate, id, requester, how, able, ...(waiver && { waiver }) };
+      const isValid = subject[0]?.digest.sha256 === scopeDigest(predicate) && isWaivable(predicate.rule);
+      if (isRevoked(one)) return { ...about, state: 'revoked' };
+      if (isOver(predicate)) return { ...about, state: 'expired' };
+      if (!isValid || project.waivers === undefined) return { ...about, state: 'invalid' };
+      return { ...about, state: waiver === undefined || isOver(waiver) ? 'waiting' : 'approved' };
+    })
+    .sort((a, b) => Date.parse(a.notBefore) - Date.parse(b.notBefore) || (a.id < b.id ? -1 : 1));
+}
