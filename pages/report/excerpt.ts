@@ -54,8 +54,11 @@ const PAIR = /^(\s*(?:- )?\s*)(["']?[\w.-]+["']?)(\s*:\s+)(\S.*)$/;
 /** Values that cannot be secrets: booleans, numbers, and the start of a nested value. */
 const HARMLESS = /^(?:true|false|null|~|\d+|[[{|>&*].*)$/;
 
+/** Whether a key or variable is named like a secret, such as `DB_PASSWORD`. */
+export const isSecretName = (name: string): boolean => SECRET.test(name);
+
 /** Hides the value of a key such as `password`, and the value of an environment variable with such a name. */
-function withoutSecret(line: string, before: string): string {
+export function withoutSecret(line: string, before: string): string {
   const [, start = '', key = '', colon = '', value = ''] = PAIR.exec(line) ?? [];
   const [, , , , name = ''] = PAIR.exec(before) ?? [];
   const isSecret = SECRET.test(key) || (key === 'value' && SECRET.test(name.trim()));

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the inputs that were kept for a decision, for pages that work without them too.
+import { AttestError, type KeptInputs, openInputs } from '../../attest/index.ts';
+import { EngineError } from '../../engine/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { type KeptInput, readKept } from '../../engine/replay/kept.ts';
+
+/** Reads from the kept inputs of a state folder. Returns the reason as a text if they cannot be read. */
+export function withInputs<Result>(state: string, read: (inputs: KeptInputs) => Result): Result | string {
+  try {
+    const inputs = openInputs(state, { create: false });
+    try {
+      return read(inputs);
+    } finally {
+      inputs.close();
+    }
+  } catch (error) {
+    // The message names the folder, which a reader of the page has no use for.
+    if (error instanceof AttestError && error.code === 'INPUTS_UNAVAILABLE') return NOT_HERE;
+    if (error instanceof AttestError || error instanceof EngineError) return error.message;
+    throw error;
+  }
+}
+
+const NOT_HERE = 'its inputs are not in the state folder of this server';
+
+/** The inputs of a decision, which match the digest in its record. Returns the reason as a text if they are missing. */
+export function keptOf(state: string, { inputs }: Pick<DecisionPredicate, 'inputs'>): KeptInput | string {
+  if (inputs === undefined) return 'its inputs were not kept';
+  return withInputs(state, (store) => {
+    const bytes = store.get('input', inputs.digest.sha256);
+    return bytes === undefined ? NOT_HERE : readKept(bytes);
+  });
+}

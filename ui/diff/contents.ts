@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the objects of a recorded set in kept inputs or in a change bundle, and turns them into lines.
+import { hash } from 'node:crypto';
+import { at, isRecord } from '../../attest/members.ts';
+import { objectId } from '../../engine/decide/finding.ts';
+import { parseExact } from '../../engine/record/canonical.ts';
+import { normalFormOf } from '../../engine/record/normal.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { objectOf } from '../../engine/record/set.ts';
+import { type YamlLine, yamlLinesOf } from '../../pages/yaml/index.ts';
+import { keptOf } from '../../reports/explain/kept.ts';
+
+/** A recorded set, and the normal forms of its objects if a bundle has them. */
+export interface Side {
+  readonly decision: DecisionPredicate;
+  readonly bundled?: ReadonlyMap<string, Uint8Array> | undefined;
+}
+
+/** Returns the lines of an object; undefined if it was not kept or has another digest. */
+export type Contents = (id: string, digest: string) => readonly YamlLine[] | undefined;
+
+/** Opens the contents of a set. Kept inputs are read on first use. */
+export function contentsOf(state: string, { decision, bundled }: Side): Contents {
+  let kept: ReadonlyMap<string, () => Uint8Array> | undefined;
+  const keptForm = (id: string): Uint8Array | undefined => {
+    const input = kept === undefined ? keptOf(state, decision) : undefined;
+    kept ??= new Map(
+      (typeof input === 'object' ? input.change.documents : [])
+        // Other files, such as the values of a chart, may have secrets under any name.
+        .filter((document) => document.id !== undefined)
+        .map((document) => [objectId(objectOf(document)), () => normalFormOf(document)]),
+    );
+    return kept.get(id)?.();
+  };
+  return (id, digest) => {
+    const form = bundled?.get(id) ?? keptForm(id);
+    return form !== undefined && hash('sha256', form) === digest ? linesOfForm(form) : undefined;
+  };
+}
+
+/** The lines of an object in its normal form. */
+export function linesOfForm(form: Uint8Array): readonly YamlLine[] {
+  const value = parseExact(form);
+  const isSecret = at(value, 'kind') === 'Secret' && at(value, 'apiVersion') === 'v1';
+  return yamlLinesOf(isSecret && isRecord(value) ? withKeys(value) : value, amountOf);
+}
+
+/** The normal form of a Secret lists the names of its keys. They are shown as people write them, each with a hidden value. */
+const withKeys = (secret: Readonly<Record<string, unknown>>): unknown =>
+  Object.fromEntries(
+    Object.entries(secret).map(([key, value]) =>
+      (key === 'data' || key === 'stringData') && Array.isArray(value)
+        ? [key, Object.fromEntries(value.map((name) => [String(name), '']))]
+        : [key, value],
+    ),
+  );
+
+const AMOUNTS: ReadonlySet<string | undefined> = new Set([
+  'limits',
+  'requests',
+  'hard',
+  'default',
+  'max',
+  'min',
+]);
+const UNITS = ['Ki', 'Mi', 'Gi', 'Ti'];
+
+/** The usual spelling of a quantity, because the normal form writes `128Mi` as `134217728` and `500m` as `500e-3`. */
+function amountOf(steps: readonly string[], value: unknown): string | undefined {
+  if (!AMOUNTS.has(steps.at(-2)) || typeof value !== 'string') return undefined;
+  if (/^\d+e-3$/.test(value)) return value.replace('e-3', 'm');
+  const bytes = /^[1-9]\d{3,14}$/.test(value) ? Number(value) : Number.NaN;
+  const power = UNITS.findLastIndex((_, index) => bytes % 1024 ** (index + 1) === 0);
+  return power < 0 ? undefined : `${bytes / 1024 ** (power + 1)}${UNITS[power]}`;
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the records of a change and of the one before it, and has them compared.
+import { EngineError } from '../../engine/index.ts';
+import { isLarge } from '../../engine/record/listing.ts';
+import { type DecisionPredicate, decisionOf } from '../../engine/record/predicate.ts';
+import { ADDRESSES, type Change, type Site } from '../site/index.ts';
+import { type Comparison, compare, type Diff } from './compare.ts';
+import type { Side } from './contents.ts';
+import { openReadingThread, type ReadingThread } from './thread.ts';
+
+type ChangeKey = Pick<Change, 'environment' | 'set'>;
+type DiffSite = Pick<Site, 'place' | 'changes'>;
+
+const FILE = import.meta.url.endsWith('.ts') ? './diff_worker.ts' : './diff_worker.js';
+/** Sets of up to this many objects are compared in a few milliseconds, so they need no thread. */
+const FEW = 100;
+const NO_RECORD = 'its record cannot be read';
+
+let thread: ReadingThread<Comparison, Diff> | undefined;
+
+/** The differences of a change from the one that was released before it. The caller must have checked the visitor's scope. */
+export async function diffOf(site: DiffSite, change: ChangeKey): Promise<Diff> {
+  const decision = await recordOf(site, change);
+  return decision === undefined ? { kind: 'unknown', why: NO_RECORD } : diffOfDecision(site, decision);
+}
+
+/** The same for the set of one check. */
+export async function diffOfDecision(site: DiffSite, decision: DecisionPredicate): Promise<Diff> {
+  const { environment } = decision.scope;
+  const set = decision.set.digest.sha256;
+  const earlier = environment === undefined ? undefined : await site.changes.before({ environment, set });
+  const before = earlier && (await recordOf(site, earlier));
+  const diff = await compared({
+    state: site.place.state,
+    now: await sideOf(site, decision),
+    before: before && (await sideOf(site, before)),
+  });
+  if (diff.kind === 'unknown' || earlier === undefined) return diff;
+  const href = ADDRESSES.change(earlier.environment, earlier.set);
+  return {
+    ...diff,
+    before: { name: earlier.name, href, time: before?.time ?? earlier.since },
+    ...(before === undefined && { beforeFault: NO_RECORD }),
+  };
+}
+
+async function recordOf({ changes }: DiffSite, change: ChangeKey): Promise<DecisionPredicate | undefined> {
+  const statement = await changes.statementOf(change);
+  const decision = statement && decisionOf(statement);
+  return decision instanceof EngineError || decision?.set.digest.sha256 !== change.set ? undefined : decision;
+}
+
+async function sideOf(_site: DiffSite, decision: DecisionPredicate): Promise<Side> {
+  return { decision };
+}
+
+const isSmall = ({ decision: { set } }: Side): boolean => !isLarge(set) && set.objects.length <= FEW;
+
+async function compared(comparison: Comparison): Promise<Diff> {
+  const { state, now, before = now } = comparison;
+  if (isSmall(now) && isSmall(before)) return compare(comparison);
+  thread ??= openReadingThread(new URL(FILE, import.meta.url));
+  const key = JSON.stringify([
+    state,
+    ...[now, before].flatMap(({ decision }) => [decision.id, decision.set.digest]),
+  ]);
+  const diff = await thread.ask(key, () => comparison);
+  return typeof diff === 'string' ? { kind: 'unknown', why: diff } : diff;
+}

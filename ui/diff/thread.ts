@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// A thread for reading that would keep the site from answering others. It starts with the first question and ends when it is idle.
+import { ATTEST_ERRORS, openThread } from '../../attest/thread.ts';
+
+export interface ReadingThread<Question, Answer> {
+  /** Resolves with the reason as a text if there is no answer. Questions with the same key share one answer for a minute. */
+  ask(key: string, question: () => Question | Promise<Question>): Promise<Answer | string>;
+  close(): Promise<void>;
+}
+
+const DEADLINE_MS = 20_000;
+const IDLE_MS = 120_000;
+const KEPT_MS = 60_000;
+const MOST_WAITING = 16;
+const MOST_KEPT = 16;
+
+/** @param file a worker that calls `answerAsThread` with `ATTEST_ERRORS` */
+export function openReadingThread<Question, Answer>(file: URL): ReadingThread<Question, Answer> {
+  const thread = openThread<Question, Answer>({
+    file,
+    heapMib: 1024,
+    errors: ATTEST_ERRORS,
+    ended: (cause) => cause,
+  });
+  const kept = new Map<string, { readonly until: number; readonly answer: Promise<Answer | string> }>();
+  let waiting = 0;
+  let idle: NodeJS.Timeout | undefined;
+  const close = (): Promise<void> => {
+    clearTimeout(idle);
+    kept.clear();
+    return thread.end();
+  };
+
+  async function answerOf(question: () => Question | Promise<Question>): Promise<Answer | string> {
+    clearTimeout(idle);
+    waiting++;
+    const deadline = setTimeout(() => void thread.end(), DEADLINE_MS);
+    try {
+      return await thread.ask(await question());
+    } catch {
+      return 'reading its inputs failed or took too long';
+    } finally {
+      clearTimeout(deadline);
+      if (--waiting === 0) idle = setTimeout(() => void close(), IDLE_MS).unref();
+    }
+  }
+
+  return {
+    close,
+    ask: async (key, question) => {
+      const known = kept.get(key);
+      if (known !== undefined && known.until > performance.now()) return known.answer;
+      if (waiting >= MOST_WAITING) return 'the server is busy, so load the page again';
+      const answer = answerOf(question);
+      kept.delete(key);
+      kept.set(key, { until: performance.now() + KEPT_MS, answer });
+      for (const oldest of [...kept.keys()].slice(0, -MOST_KEPT)) kept.delete(oldest);
+      return answer;
+    },
+  };
+}
