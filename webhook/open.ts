@@ -28,6 +28,8 @@ export interface OpenWebhook {
   readonly url: string;
   /** The certificate (PEM) of the CA that proves the address. */
   readonly ca: string;
+  /** Reads statements and record sources now, and records what is due. The server also does this by itself every few seconds. */
+  catchUp(): Promise<void>;
   /** Finishes open requests, and closes the ledger and the threads. */
   close(): Promise<void>;
 }
@@ -152,5 +154,9 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     publishLags(gauges, () => ({ publishing: published.lag() }));
     closing.push(() => published.stop());
   }
-  return { url: server.url, ca: certificate.caCert };
+  const catchUp = async (): Promise<void> => {
+    await policies.reread();
+    await deliveries.catchUp();
+  };
+  return { url: server.url, ca: certificate.caCert, catchUp };
 }

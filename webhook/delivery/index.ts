@@ -31,6 +31,8 @@ export interface Deliveries {
   published(): readonly StatementFile[];
   /** Begins to keep the timelines. Resolves when they have been read, or when that takes long. */
   start(ledger: OpenLedger, onStatements: () => void): Promise<void>;
+  /** Reads the record sources now, and records what is due. */
+  catchUp(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -123,6 +125,10 @@ export function openDeliveries(
     start(ledger, onStatements) {
       started = { ledger, onStatements };
       return keepGuard();
+    },
+    async catchUp() {
+      await sources.catchUp();
+      await guard?.turn();
     },
     close: async () => void (await Promise.all([sources.close(), guard?.close()])),
   };

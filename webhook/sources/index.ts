@@ -33,6 +33,8 @@ export interface RecordSources {
   /** The published statements. They count like those in the Project's folder. */
   statements(): readonly StatementFile[];
   ages(): readonly SourceAge[];
+  /** Reads each source now, without waiting for its next poll. Rejects if the thread fails. */
+  catchUp(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -135,6 +137,10 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   return {
     ages: status.ages,
     statements: () => statements,
+    catchUp: async () => {
+      for (const source of frame?.sources ?? []) while (await poll(source, following.signal));
+      while (await review());
+    },
     use: async (use) => {
       const isIdle = use.environments.length === 0 && (use.found.project.recordSources ?? []).length === 0;
       if (frame === undefined ? isIdle : identityOf(frame) === identityOf(use)) return;
