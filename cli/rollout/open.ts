@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which violations of a workload are still open, from everything that was seen of it and of its pods.
-import { byOutcome, partsOf, type Sighting, type Violation } from './sighting.ts';
+import { byOutcome, partsOf, type Sighting, type Violation } from '../../reports/rollout/sighting.ts';
 
 /** A violation that nobody has mended yet. */
 export interface OpenViolation extends Violation {

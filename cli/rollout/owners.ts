@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Folds pods, ReplicaSets and Jobs into the workload that a person edits.
-import type { FindMetadata } from './metadata.ts';
-import { partsOf, type Sighting } from './sighting.ts';
+import type { FindMetadata } from '../../reports/rollout/metadata.ts';
+import { partsOf, type Sighting } from '../../reports/rollout/sighting.ts';
 
 const OWNED_KINDS = /^(?:\/Pod|apps\/ReplicaSet|apps\/ControllerRevision|batch\/Job)\//;
 const CONTROLLER = 'system:serviceaccount:kube-system:';

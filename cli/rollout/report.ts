@@ -7,7 +7,7 @@ import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { exemptionsIn } from '../../pages/report/exemptions.ts';
 import { sum } from '../../reports/controls/observed.ts';
 import type { Span } from '../../reports/ledger/recorded.ts';
-import { metadataIn } from './metadata.ts';
+import { metadataIn } from '../../reports/rollout/metadata.ts';
 import type { Period } from './read.ts';
 import { type RuleSources, type RuleSummary, summariseRules } from './rules.ts';
 import { nothingSeen, type Seen } from './seen.ts';

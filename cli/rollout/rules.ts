@@ -7,7 +7,7 @@ import { rulesIn } from '../../engine/replay/policy.ts';
 import { WORKLOADS } from '../../reports/controls/observed.ts';
 import type { FindStages, Stages } from './schedule.ts';
 import type { RuleSet, Seen } from './seen.ts';
-import { type Outcome, partsOf } from './sighting.ts';
+import { type Outcome, partsOf } from '../../reports/rollout/sighting.ts';
 import { countOf, type Workload } from './teams.ts';
 
 /**

@@ -4,7 +4,7 @@
 import type { FindList } from '../../engine/record/listing.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { NOTES } from '../../reports/controls/observed.ts';
-import { partsOf, type Sighting, sightingsOf, UNMAPPED } from './sighting.ts';
+import { partsOf, type Sighting, sightingsOf, UNMAPPED } from '../../reports/rollout/sighting.ts';
 
 /** The rules that one set of policies had, and the time of its first and last record. */
 export interface RuleSet {

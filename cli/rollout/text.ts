@@ -10,7 +10,7 @@ import { limitsOf, unmappedLimit } from './limits.ts';
 import type { OpenViolation } from './open.ts';
 import type { EnvironmentRollout, Rollout } from './report.ts';
 import { ruleBlocks } from './rules_text.ts';
-import { OUTCOMES } from './sighting.ts';
+import { OUTCOMES } from '../../reports/rollout/sighting.ts';
 import { countOf, type Team, type Workload } from './teams.ts';
 
 /** `isWhole`: every workload of a team is printed, however many there are. */

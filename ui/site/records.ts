@@ -29,6 +29,10 @@ export interface IndexedRecord {
   readonly requester?: string;
   /** SHA-256 (hex) of the set of objects. */
   readonly set?: string;
+  /** For an admission or an `applied/v1`: the digest of the record that approved it. */
+  readonly approval?: string;
+  /** The record that this one supersedes, promotes, rolls back to or revokes. */
+  readonly previous?: { readonly digest: string; readonly relation: string };
   /** The id of the first object, and the number of all objects. */
   readonly object?: string;
   readonly objects?: number;
@@ -54,7 +58,13 @@ export interface RecordFilter {
   readonly group?: string | undefined;
   readonly team?: string | undefined;
   readonly requester?: string | undefined;
+  /** A statement about delivery matches each set that it names. */
   readonly set?: string | undefined;
+  readonly approval?: string | undefined;
+  /** The digest of the record that the selected ones name as their previous one. */
+  readonly previous?: string | undefined;
+  /** Only the latest check of each set in each environment, which gives one record for each change. */
+  readonly isLatestCheck?: true | undefined;
   /** A rule that failed, warned or was waived. */
   readonly rule?: string | undefined;
   /** Milliseconds of Unix time, both inclusive. */
@@ -62,8 +72,8 @@ export interface RecordFilter {
   readonly to?: number | undefined;
 }
 
-/** What decisions can be counted by. `day` is a date in UTC, such as `2026-12-17`. */
-export type CountKey = 'day' | 'environment' | 'phase' | 'project' | 'group' | 'team' | 'rule';
+/** What decisions can be counted by. `day` is a date in UTC, such as `2026-12-17`; `week` is the date of a Monday. */
+export type CountKey = 'day' | 'week' | 'environment' | 'phase' | 'project' | 'group' | 'team' | 'rule';
 
 /** The decisions with one combination of keys. Counted by `rule`, the numbers are decisions in which that rule failed, warned or was waived. */
 export interface Counted {
@@ -80,7 +90,10 @@ export interface Counted {
 export type CountFilter = Pick<
   RecordFilter,
   'scope' | 'phase' | 'project' | 'group' | 'team' | 'rule' | 'from' | 'to'
->;
+> & {
+  /** Leaves out background scans, which report the same objects again and refuse nothing. */
+  readonly withoutAudits?: true | undefined;
+};
 
 /** One page of a list, the newest first. `next` is the value of `before` for the next page. */
 export interface RecordPage {
@@ -89,14 +102,19 @@ export interface RecordPage {
 }
 
 export interface RecordIndex {
-  /** How many records of the ledger are indexed, and why the last reading failed, if it did. */
+  /** How many records of the ledger are indexed, and why the last reading failed or left records out, if it did. */
   progress(): { readonly done: number; readonly total: number; readonly trouble?: string };
-  /** Reads the records that the ledger has now. The index also does this by itself every second. */
+  /** Reads the records that the ledger has now; the index also does this every second. Never rejects: `progress` has the failure. */
   catchUp(): Promise<void>;
   list(
     filter: RecordFilter,
     page: { readonly limit: number; readonly before?: number | undefined },
   ): RecordPage;
+  /** The first record that matches, such as the first check of a set. */
+  oldest(filter: RecordFilter): IndexedRecord | undefined;
+  /** The latest allowing check of each application in an environment, the newest first. Checks without an application count by project. */
+  lastAllowed(environment: string): readonly IndexedRecord[];
+  /** Keys that a decision does not have, such as a project, are absent from `keys`. */
   count(filter: CountFilter, by: readonly CountKey[]): readonly Counted[];
   /** The stored row with its statement; undefined if retention has removed it. Rejects with {AttestError} LEDGER_* */
   row(entry: number): Promise<Row | undefined>;

@@ -15,7 +15,7 @@ export interface Metadata {
 }
 
 /** Finds the metadata of an object. Undefined if its inputs were not kept here. @throws {AttestError} INPUTS_CORRUPT */
-export type FindMetadata = (sighting: Sighting) => Metadata | undefined;
+export type FindMetadata = (sighting: Pick<Sighting, 'inputs' | 'object'>) => Metadata | undefined;
 
 /** The labels that name the hash of a pod's template, and the kinds that name their ReplicaSets `<name>-<hash>`. */
 const HASH_LABELS = [

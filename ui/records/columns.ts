@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the columns of a record from its statement. The statement is not verified here, so any shape is accepted.
+import type { Row } from '../../attest/ledger/reading/rows.ts';
+import { at, listAt, textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { APPROVAL_RULE } from '../../engine/people/approval.ts';
+import { DELIVERY_TYPES, environmentsIn, isAboutDelivery, setsIn } from '../../engine/record/delivery.ts';
+import { isDecisionType } from '../../engine/record/predicate.ts';
+import { digestOfStatement } from '../../engine/record/revocation.ts';
+import type { IndexedRecord } from '../site/index.ts';
+import { type FindTeam, repositoryOf } from './owners.ts';
+
+/** A record as the index stores it. Its `group` is only the group of a repository, because the Project's people can change. */
+export interface Columns {
+  readonly record: IndexedRecord;
+  /** The further sets that a statement about delivery names. */
+  readonly otherSets: readonly string[];
+}
+
+const VERDICTS = ['allow', 'deny', 'error'] as const;
+const NO_FINDINGS = { failed: [], warned: [], waived: [], isPending: false } as const;
+
+/** An object with one member, or an empty one if the value is missing. */
+export function member<Name extends string, Value>(
+  name: Name,
+  value: Value | undefined,
+): Partial<Record<Name, Value>> {
+  const members: Partial<Record<Name, Value>> = {};
+  if (value !== undefined) members[name] = value;
+  return members;
+}
+
+export const verdictOf = (text: unknown): IndexedRecord['verdict'] => VERDICTS.find((one) => one === text);
+
+export function columnsOf({ number, payload }: Row, teamOf: FindTeam): Columns {
+  const statement = parsed(payload);
+  const predicate = at(statement, 'predicate');
+  const predicateType = textAt(statement, 'predicateType') ?? '';
+  const common = {
+    entry: number,
+    digest: digestOfStatement(payload),
+    predicateType,
+    ...member('id', textAt(predicate, 'id')),
+    ...member('time', textAt(predicate, 'time')),
+  };
+  if (isDecisionType(predicateType))
+    return { record: { ...common, kind: 'decision', ...ofDecision(predicate, teamOf) }, otherSets: [] };
+  const isDelivery = isAboutDelivery(predicateType);
+  const [set, ...otherSets] = new Set(isDelivery ? setsIn(statement) : []);
+  const [environment, ...others] = new Set(isDelivery ? environmentsIn(statement) : []);
+  const record: IndexedRecord = {
+    ...common,
+    kind: (['applied', 'delivery-event'] as const).find((kind) => DELIVERY_TYPES[kind] === predicateType) ?? 'other',
+    // A record about several environments is only for visitors who see all of them.
+    ...member('environment', others.length === 0 ? environment : undefined),
+    ...member('set', set),
+    ...member('approval', isDelivery ? textAt(predicate, 'record', 'sha256') : undefined),
+    ...NO_FINDINGS,
+  };
+  return { record, otherSets };
+}
+
+function parsed({ buffer, byteOffset, byteLength }: Uint8Array): unknown {
+  try {
+    return parseJson(Buffer.from(buffer, byteOffset, byteLength).toString('utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+function ofDecision(predicate: unknown, teamOf: FindTeam) {
+  const verdict = verdictOf(at(predicate, 'verdict'));
+  const application = textAt(predicate, 'scope', 'application');
+  const repository = repositoryOf(predicate);
+  const objects = listAt(predicate, 'set', 'objects').flatMap((object) => textAt(object, 'id') ?? []);
+  const counted = at(predicate, 'set', 'counts', 'objects');
+  const digest = textAt(predicate, 'previous', 'digest', 'sha256');
+  const relation = textAt(predicate, 'previous', 'relation');
+  const rules = rulesOf(predicate);
+  return {
+    ...member('phase', textAt(predicate, 'phase')),
+    ...member('verdict', verdict),
+    ...member('basis', textAt(predicate, 'basis')),
+    ...member('environment', textAt(predicate, 'scope', 'environment')),
+    ...member('application', application),
+    ...member('project', repository?.project ?? application),
+    ...member('group', repository?.group),
+    ...member('team', teamOf(predicate, objects)),
+    ...member('requester', textAt(predicate, 'requester', 'id')),
+    ...member('set', textAt(predicate, 'set', 'digest', 'sha256')),
+    ...member('approval', textAt(predicate, 'approval', 'sha256')),
+    ...member('previous', digest === undefined || relation === undefined ? undefined : { digest, relation }),
+    ...member('object', objects[0] ?? textAt(listAt(predicate, 'set', 'deletes')[0])),
+    objects: typeof counted === 'number' ? counted : objects.length,
+    ...rules,
+    isPending: verdict === 'deny' && rules.failed.length === 1 && rules.failed[0] === APPROVAL_RULE,
+  };
+}
+
+function rulesOf(predicate: unknown): Pick<IndexedRecord, 'failed' | 'warned' | 'waived'> {
+  const findings = [...listAt(predicate, 'findings'), ...listAt(predicate, 'omittedFindings')];
+  const having = (effect: ReturnType<typeof effectOf>): readonly string[] =>
+    [
+      ...new Set(findings.flatMap((one) => (effectOf(one) === effect ? (textAt(one, 'rule') ?? []) : []))),
+    ].sort();
+  return { failed: having('failed'), warned: having('warned'), waived: having('waived') };
+}
+
+/** Break-glass turns a denial into a warning that names it, so such a warning counts as waived. */
+function effectOf(finding: unknown): 'failed' | 'warned' | 'waived' | undefined {
+  const result = at(finding, 'result');
+  if (result === 'fail' || result === 'error') return 'failed';
+  if (at(finding, 'waiver') !== undefined || at(finding, 'exemption') !== undefined) return 'waived';
+  return result === 'warn' ? 'warned' : undefined;
+}

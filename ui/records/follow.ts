@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+// Brings the index up to date with the ledger, in slices so small that the thread answers requests in between.
+import { createPublicKey } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { AttestError } from '../../attest/error.ts';
+import { type Removal, readRemoval, ruleOf } from '../../attest/ledger/parts/removal.ts';
+import { isUnreadable, type Row, type Rows } from '../../attest/ledger/reading/rows.ts';
+import { digestOfStatement } from '../../engine/record/revocation.ts';
+import { type Columns, columnsOf } from './columns.ts';
+import type { IndexFile } from './file.ts';
+import type { FindTeam } from './owners.ts';
+import { addSlice, type Hole, holesOf, noteRemovals, type Position, positionOf, removeRange, restart, type Slice } from './store.ts';
+
+/** The records of one transaction, and of one turn of the event loop while reading. */
+const [SLICE, STEP] = [128, 32];
+/** The first holes are read again in one pass. Further ones follow once these are filled. */
+const MOST_RETRIES = 1_000;
+
+/** One pass over a ledger. */
+export interface Pass {
+  readonly file: IndexFile;
+  readonly rows: Rows;
+  readonly teamOf: FindTeam;
+  /** Whether to read the holes again, because an archive may be back or a backup restored. */
+  readonly retriesHoles: boolean;
+  readonly signal: AbortSignal;
+  /** Called with the size of the ledger, at the start and after each slice. */
+  onProgress(total: number): void;
+}
+
+/** Rejects with {AttestError} LEDGER_*, an error of SQLite, or the reason of the signal. */
+export async function follow(pass: Pass): Promise<void> {
+  const { file, rows } = pass;
+  const { origin, publicKey } = await rows.identity();
+  const ledger = `${origin} ${Buffer.from(publicKey).toString('base64')}`;
+  // The position is read before the size, because another process may index newer records in between.
+  const start = positionOf(file);
+  const size = await rows.size();
+  if (start.ledger !== ledger || start.indexed > size || (await isRewritten(pass))) restart(file, start, ledger);
+  pass.onProgress(size);
+  const notes = await rows.removals();
+  const removals = (): readonly Removal[] => {
+    const key = createPublicKey({ key: Buffer.from(publicKey), format: 'der', type: 'spki' });
+    return notes.flatMap((note) => readRemoval(note, origin, key) ?? []);
+  };
+  let removedBy: ReturnType<typeof ruleOf> | undefined;
+  const isRemoved = (entry: number): boolean => {
+    removedBy ??= ruleOf(removals());
+    return removedBy(entry) !== undefined;
+  };
+  if (positionOf(file).removals !== notes.length) await applyRemovals(pass, removals(), notes.length);
+  /** Another process may have moved on to a state of the ledger that this pass does not know. */
+  const isCurrent = (at: Position): boolean => at.ledger === ledger && at.removals === notes.length;
+  for (let at = positionOf(file); isCurrent(at) && at.indexed < size; at = positionOf(file)) {
+    addSlice(file, at, await readSlice(pass, at.indexed, Math.min(size, at.indexed + SLICE), isRemoved));
+    pass.onProgress(size);
+  }
+  for (const { first, until } of pass.retriesHoles ? holesOf(file).slice(0, MOST_RETRIES) : []) {
+    const at = positionOf(file);
+    if (isCurrent(at)) addSlice(file, at, await readSlice(pass, first, until, isRemoved));
+  }
+}
+
+/** Whether the ledger has another record where the index has its newest one. That happens when a backup is restored and grows again. */
+async function isRewritten({ file, rows }: Pass): Promise<boolean> {
+  const newest = file.sql('SELECT entry, digest FROM record ORDER BY entry DESC LIMIT 1').get();
+  const entry = Number(newest?.['entry'] ?? -1);
+  if (entry < (await rows.firstHere())) return false;
+  const [row] = await rows.entries(entry, entry + 1);
+  return row !== undefined && !isUnreadable(row) && digestOfStatement(row.payload) !== newest?.['digest'];
+}
+
+async function pause({ signal }: Pass): Promise<void> {
+  await nextTurn();
+  signal.throwIfAborted();
+}
+
+async function applyRemovals(pass: Pass, removals: readonly Removal[], notes: number): Promise<void> {
+  const at = positionOf(pass.file);
+  const next = pass.file.sql('SELECT min(entry) AS entry FROM record WHERE entry >= ? AND entry < ?');
+  for (const [first, until] of removals.flatMap(({ ranges }) => ranges))
+    for (let entry = next.get(first, until)?.['entry']; typeof entry === 'number'; entry = next.get(first, until)?.['entry']) {
+      removeRange(pass.file, entry, Math.min(until, entry + SLICE));
+      await pause(pass);
+    }
+  noteRemovals(pass.file, at, notes);
+}
+
+async function readSlice(pass: Pass, first: number, until: number, isRemoved: (entry: number) => boolean): Promise<Slice> {
+  const records: Columns[] = [];
+  const holes: Hole[] = [];
+  const { found, why } = await rowsIn(pass.rows, first, until);
+  for (let entry = first; entry < until; entry++) {
+    if ((entry - first) % STEP === 0) await pause(pass);
+    const row = found.get(entry);
+    if (isRemoved(entry)) continue;
+    if (row !== undefined && !isUnreadable(row)) records.push(columnsOf(row, pass.teamOf));
+    else {
+      const joined = holes.at(-1)?.until === entry ? holes.pop() : undefined;
+      holes.push({ first: joined?.first ?? entry, until: entry + 1, why });
+    }
+  }
+  await pause(pass);
+  return { first, until, records, holes };
+}
+
+/** Reads rows. A lost or damaged part must not keep newer records out of the index, so its rows count as missing. */
+async function rowsIn(rows: Rows, first: number, until: number): Promise<{ found: ReadonlyMap<number, Row>; why: string }> {
+  try {
+    const read = await rows.entries(first, until);
+    return { found: new Map(read.map((row) => [row.number, row])), why: 'the ledger is damaged there' };
+  } catch (error) {
+    const isLasting = error instanceof AttestError && /^(?:ARCHIVE_|LEDGER_CORRUPT)/.test(error.code);
+    if (!isLasting) throw error;
+    const here = await rows.firstHere();
+    const found = first < here && here < until ? (await rowsIn(rows, here, until)).found : new Map<number, Row>();
+    return { found, why: error.message };
+  }
+}

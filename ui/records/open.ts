@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { AttestError } from '../../attest/error.ts';
+import { isBusy, isDamaged } from '../../attest/ledger/failure.ts';
+import { DATABASE } from '../../attest/ledger/files.ts';
+import { plural } from '../../pages/parts/index.ts';
+import { messageOf } from '../../project/cause.ts';
+import { type RecordIndex, type Sources, UiError } from '../site/index.ts';
+import { member } from './columns.ts';
+import { count } from './counts.ts';
+import { deleteIndex, type IndexFile, openIndexFile } from './file.ts';
+import { follow } from './follow.ts';
+import { lastAllowed, select } from './lists.ts';
+import { groupsOf, openTeams } from './owners.ts';
+import { holesOf, positionOf } from './store.ts';
+
+const EVERY_MS = 1_000;
+/** Holes are read again in every so many passes. */
+const HOLES_EVERY = 300;
+/** How often a pass is tried while another process writes the index. */
+const TRIES = 50;
+
+/**
+ * Opens the index, and follows the ledger until `close`. Resolves once the size of the ledger is known, or why it is not.
+ * The records of a large ledger arrive later: see `progress`.
+ */
+export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
+  const { place, updates, log } = sources;
+  const teams = openTeams(place.state);
+  const stop = new AbortController();
+  const begun = Promise.withResolvers<void>();
+  let file = openIndexFile(place);
+  let [total, passes, isBroken] = [0, 0, false];
+  let failure: string | undefined;
+  let gaps: string | undefined;
+  let announced = '';
+
+  async function pass(): Promise<void> {
+    if (isBroken) {
+      deleteIndex(place);
+      const damaged = file;
+      [file, isBroken] = [openIndexFile(place), false];
+      damaged.database.close();
+    }
+    const onProgress = (size: number): void => {
+      [total, failure] = [size, undefined];
+      begun.resolve();
+    };
+    const rows = await sources.rows();
+    await follow({ file, rows, teamOf: teams.teamOf, retriesHoles: passes++ % HOLES_EVERY === 0, signal: stop.signal, onProgress });
+    gaps = gapsOf(file);
+  }
+
+  /** A folder in which nothing was ever recorded is empty, not faulty. */
+  const isUnused = (error: unknown): boolean =>
+    error instanceof AttestError &&
+    error.code === 'LEDGER_UNAVAILABLE' &&
+    place.url === undefined &&
+    !existsSync(join(place.state, DATABASE)) &&
+    positionOf(file).indexed === 0;
+
+  async function attempt(tries: number): Promise<void> {
+    try {
+      await pass();
+    } catch (error) {
+      if (stop.signal.aborted) return;
+      isBroken ||= isDamaged(error);
+      if (tries > 1 && (isBusy(error) || isBroken)) return sleep(20).then(() => attempt(isBroken ? 1 : tries - 1));
+      const message = isUnused(error) ? undefined : messageOf(error);
+      if (message !== undefined && message !== failure)
+        log({ level: 'warn', event: 'ui', message: `the pages cannot follow the ledger: ${message}` });
+      failure = message;
+    }
+  }
+
+  function progress(): ReturnType<RecordIndex['progress']> {
+    const done = isBroken ? 0 : read(positionOf).indexed;
+    return { done, total: Math.max(done, total), ...member('trouble', failure ?? gaps) };
+  }
+
+  function announce(): void {
+    const now = JSON.stringify([isBroken || positionOf(file), failure, gaps]);
+    if (now !== announced) updates.announce('records');
+    announced = now;
+  }
+
+  // Callers share the next pass. A pass that has begun may be too early for a record that the caller has just written.
+  let running: Promise<void> = Promise.resolve();
+  let next: Promise<void> | undefined;
+  function catchUp(): Promise<void> {
+    next ??= running
+      .then(async () => {
+        next = undefined;
+        if (stop.signal.aborted) return;
+        await attempt(TRIES);
+        announce();
+      })
+      .catch((error: unknown) => {
+        failure = messageOf(error);
+      })
+      .finally(begun.resolve);
+    running = next;
+    return next;
+  }
+
+  function read<T>(work: (from: IndexFile) => T): T {
+    try {
+      return work(file);
+    } catch (cause) {
+      isBroken ||= isDamaged(cause);
+      if (!isBroken && !isBusy(cause)) throw cause;
+      throw new UiError('UI_UNAVAILABLE', 'the index of the ledger is being rebuilt', 'try again in a moment', { cause });
+    }
+  }
+
+  const timer = setInterval(catchUp, EVERY_MS).unref();
+  void catchUp();
+  await begun.promise;
+  return {
+    progress,
+    catchUp,
+    list: (filter, { limit, before }) => {
+      const found = read((from) => select(from, groupsOf(sources), filter, { limit: limit + 1, before, direction: 'DESC' }));
+      const records = found.slice(0, limit);
+      return { records, ...member('next', found.length > limit ? records.at(-1)?.entry : undefined) };
+    },
+    oldest: (filter) => read((from) => select(from, groupsOf(sources), filter, { limit: 1, direction: 'ASC' }))[0],
+    lastAllowed: (environment) => read((from) => lastAllowed(from, groupsOf(sources), environment)),
+    count: (filter, by) => read((from) => count(from, groupsOf(sources), filter, by)),
+    row: async (entry) => (await (await sources.rows()).entries(entry, entry + 1))[0],
+    close: async () => {
+      if (stop.signal.aborted) return;
+      clearInterval(timer);
+      stop.abort();
+      await running;
+      teams.close();
+      file.database.close();
+    },
+  };
+}
+
+function gapsOf(file: IndexFile): string | undefined {
+  const holes = holesOf(file);
+  const missing = holes.reduce((sum, { first, until }) => sum + until - first, 0);
+  const [first] = holes;
+  return first && `${plural(missing, 'record')} could not be read, the first at entry ${first.first}: ${first.why}`;
+}

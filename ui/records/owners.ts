@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the project, the group and the team that a decision belongs to.
+import { type KeptInputs, openInputs } from '../../attest/index.ts';
+import { listAt, textAt, textsAt } from '../../attest/members.ts';
+import { metadataIn } from '../../reports/rollout/metadata.ts';
+import { partsOf } from '../../reports/rollout/sighting.ts';
+import type { Sources } from '../site/index.ts';
+
+/** The subject of a job's id token: `project_path:GROUP/NAME:…` in GitLab, `repo:OWNER/NAME:…` in GitHub. */
+const JOB = /^(?:project_path|repo):([^:]+)\/([^:/]+)(?::|$)/;
+
+/** The repository of the job that asked for a decision. */
+export function repositoryOf(predicate: unknown): { readonly project: string; readonly group: string } | undefined {
+  for (const evidence of listAt(predicate, 'evidence')) {
+    // GitHub can add the numbers of owner and repository to their names.
+    const subject = (textAt(evidence, 'token', 'subject') ?? '').replace(/@\d+(?=[/:]|$)/g, '');
+    const [, group, name] = JOB.exec(subject) ?? [];
+    if (group !== undefined) return { project: `${group}/${name}`, group };
+  }
+  return undefined;
+}
+
+/** The first group of each of the Project's people. */
+export type Groups = ReadonlyMap<string, string>;
+
+export const groupsOf = ({ found }: Pick<Sources, 'found'>): Groups =>
+  new Map(
+    (found()?.project.people ?? []).flatMap(({ name, groups: [first] = [] }) =>
+      first === undefined ? [] : [[name, first] as const],
+    ),
+  );
+
+/** The people whose first group is this one. */
+export const membersOf = (groups: Groups, group: string): readonly string[] =>
+  [...groups].flatMap(([person, first]) => (first === group ? [person] : []));
+
+/** Finds the team of a decision, given the ids of the objects that it lists. */
+export type FindTeam = (predicate: unknown, objects: readonly string[]) => string | undefined;
+
+const TEAM_LABEL = 'team';
+/** Reading the inputs of a larger set would hold up the pages. */
+const MOST_OBJECTS = 1_000;
+
+/** Finds teams by their label in the kept inputs of a state folder, or else by namespace. */
+export function openTeams(state: string): { readonly teamOf: FindTeam; close(): void } {
+  let inputs: KeptInputs | undefined;
+  function labelOf(digest: string | undefined, objects: readonly string[]): string | undefined {
+    if (digest === undefined || objects.length > MOST_OBJECTS) return undefined;
+    try {
+      inputs ??= openInputs(state, { create: false });
+      const metadataOf = metadataIn(inputs, TEAM_LABEL);
+      return objects
+        .values()
+        .map((object) => metadataOf({ inputs: digest, object })?.team)
+        .find((team) => team !== undefined);
+    } catch {
+      // The inputs may be on another machine, pruned or damaged. The namespace then stands for the team, as it does without a label.
+      return undefined;
+    }
+  }
+  return {
+    teamOf: (predicate, objects) =>
+      labelOf(textAt(predicate, 'inputs', 'digest', 'sha256'), objects) ??
+      objects
+        .values()
+        .map((id) => partsOf(id).namespace)
+        .find((namespace) => namespace !== '') ??
+      textAt(textsAt(predicate, 'scope', 'namespaces')[0]),
+    close: () => inputs?.close(),
+  };
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Changes the index. Several processes may share its file, so each change applies only if the index still stands where it was read.
+import { inTransaction } from '../../attest/transaction.ts';
+import type { Columns } from './columns.ts';
+import { rulesIn, tally } from './counts.ts';
+import { dayOf } from './days.ts';
+import type { IndexFile } from './file.ts';
+import { columnsIn, millisecondsOf, valuesOf } from './stored.ts';
+
+/** How far the index has followed which ledger. */
+export interface Position {
+  /** The name and key of the ledger. */
+  readonly ledger: string;
+  readonly indexed: number;
+  /** The number of the ledger's notes about removed records that have been applied. */
+  readonly removals: number;
+}
+
+/** Entries from `first` up to but not including `until` that could not be read. */
+export interface Hole {
+  readonly first: number;
+  readonly until: number;
+  readonly why: string;
+}
+
+/** The result of reading the entries from `first` up to but not including `until`. */
+export interface Slice {
+  readonly first: number;
+  readonly until: number;
+  readonly records: readonly Columns[];
+  readonly holes: readonly Hole[];
+}
+
+export function positionOf({ sql }: IndexFile): Position {
+  const row = sql('SELECT * FROM state').get();
+  return { ledger: String(row?.['ledger']), indexed: Number(row?.['indexed']), removals: Number(row?.['removals']) };
+}
+
+export const holesOf = ({ sql }: IndexFile): readonly Hole[] =>
+  sql('SELECT * FROM hole ORDER BY first')
+    .all()
+    .map(({ first, until, why }) => ({ first: Number(first), until: Number(until), why: String(why) }));
+
+function changeAt(file: IndexFile, expected: Position, work: () => void): void {
+  inTransaction(file.database, () => {
+    const { ledger, indexed, removals } = positionOf(file);
+    if (ledger === expected.ledger && indexed === expected.indexed && removals === expected.removals) work();
+  });
+}
+
+/** Empties the index and assigns it to a ledger. */
+export const restart = (file: IndexFile, at: Position, ledger: string): void =>
+  changeAt(file, at, () => {
+    for (const table of ['record', 'tag', 'day', 'hole', 'tally']) file.database.exec(`DELETE FROM ${table}`);
+    file.sql('UPDATE state SET ledger = ?, indexed = 0, removals = 0').run(ledger);
+  });
+
+/** Adds the next entries, or entries that were a hole. */
+export const addSlice = (file: IndexFile, at: Position, { first, until, records, holes }: Slice): void =>
+  changeAt(file, at, () => {
+    const added = records.filter((columns) => insert(file, columns));
+    tally(file, added, 1);
+    markLatest(file, added);
+    file.sql('DELETE FROM hole WHERE first >= ? AND until <= ?').run(first, until);
+    for (const hole of holes)
+      file.sql('INSERT OR REPLACE INTO hole VALUES (?, ?, ?)').run(hole.first, hole.until, hole.why);
+    file.sql('UPDATE state SET indexed = max(indexed, ?)').run(until);
+  });
+
+/** Removes the records from `first` up to but not including `until`, and their counts. */
+export const removeRange = (file: IndexFile, first: number, until: number): void =>
+  inTransaction(file.database, () => {
+    const removed = file.sql('DELETE FROM record WHERE entry >= ? AND entry < ? RETURNING *').all(first, until).map(columnsIn);
+    for (const tag of removed.flatMap(tagsOf))
+      file.sql('DELETE FROM tag WHERE name = ? AND value = ? AND tagged = ?').run(...tag);
+    tally(file, removed, -1);
+    markLatest(file, removed);
+  });
+
+export const noteRemovals = (file: IndexFile, at: Position, removals: number): void =>
+  changeAt(file, at, () => void file.sql('UPDATE state SET removals = ?').run(removals));
+
+const tagsOf = ({ record, otherSets }: Columns) => [
+  ...rulesIn(record).map((rule) => ['rule', rule, record.entry] as const),
+  ...otherSets.map((set) => ['set', set, record.entry] as const),
+];
+
+const INSERT = `INSERT OR IGNORE INTO record VALUES (${'?, '.repeat(23)}NULL)`;
+
+/** Returns false if the index has the record already. */
+function insert({ sql }: IndexFile, columns: Columns): boolean {
+  if (sql(INSERT).run(...valuesOf(columns)).changes === 0) return false;
+  for (const tag of tagsOf(columns)) sql('INSERT OR IGNORE INTO tag VALUES (?, ?, ?)').run(...tag);
+  const time = millisecondsOf(columns.record);
+  if (time !== undefined)
+    sql(
+      'INSERT INTO day VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET first = min(first, excluded.first), last = max(last, excluded.last)',
+    ).run(dayOf(time), columns.record.entry, columns.record.entry);
+  return true;
+}
+
+const CHECKS = `FROM record INDEXED BY by_set_digest WHERE set_digest = ? AND environment IS ? AND phase = 'check'`;
+
+/** Moves the mark of the latest check for the sets of these records, which were added or removed. */
+function markLatest({ sql }: IndexFile, changed: readonly Columns[]): void {
+  const checks = changed.flatMap(({ record }) => (record.phase === 'check' ? [record] : []));
+  for (const own of Map.groupBy(checks, ({ set, environment }) => `${set} ${environment}`).values()) {
+    const { set = null, environment = null } = own[0] ?? {};
+    // The check that had the mark is among the newest ones, directly before those that were added.
+    const newest = sql(`SELECT entry, is_latest ${CHECKS} ORDER BY entry DESC LIMIT ?`).all(set, environment, own.length + 1);
+    for (const [index, { entry = null, is_latest }] of newest.entries())
+      if ((index === 0) !== (is_latest === 1))
+        sql('UPDATE record SET is_latest = ? WHERE entry = ?').run(index === 0 ? 1 : null, entry);
+  }
+}

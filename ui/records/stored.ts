@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts between a record's columns and its row in the table `record`.
+import type { SQLInputValue, SQLOutputValue } from 'node:sqlite';
+import { textAt, textsAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import type { IndexedRecord } from '../site/index.ts';
+import { type Columns, member, verdictOf } from './columns.ts';
+
+export type StoredRow = Record<string, SQLOutputValue>;
+
+const KINDS = ['decision', 'applied', 'delivery-event'] as const;
+
+/** The time of a record in milliseconds; undefined if it states none. */
+export function millisecondsOf({ time }: IndexedRecord): number | undefined {
+  const milliseconds = Date.parse(time ?? '');
+  return Number.isNaN(milliseconds) ? undefined : milliseconds;
+}
+
+/** The values of a row, in the order of the table. */
+export function valuesOf({ record, otherSets }: Columns): readonly SQLInputValue[] {
+  const { failed, warned, waived } = record;
+  const hasLists = failed.length + warned.length + waived.length + otherSets.length > 0;
+  return [
+    record.entry,
+    record.digest,
+    record.predicateType,
+    record.kind,
+    record.id,
+    record.time,
+    millisecondsOf(record),
+    record.phase,
+    record.isPending ? 'pending' : record.verdict,
+    record.basis,
+    record.environment,
+    record.application,
+    record.project,
+    record.group,
+    record.team,
+    record.requester,
+    record.set,
+    record.approval,
+    record.previous?.digest,
+    record.previous?.relation,
+    record.object,
+    record.objects,
+    hasLists ? JSON.stringify({ failed, warned, waived, otherSets }) : undefined,
+  ].map((value) => value ?? null);
+}
+
+export function columnsIn(row: StoredRow): Columns {
+  const text = (column: string): string | undefined => textAt(row[column]);
+  const lists: unknown = parseJson(text('lists') ?? '{}');
+  const [digest, relation, objects] = [text('previous'), text('relation'), row['objects']];
+  const isPending = row['outcome'] === 'pending';
+  const record: IndexedRecord = {
+    entry: Number(row['entry']),
+    digest: text('digest') ?? '',
+    predicateType: text('type') ?? '',
+    kind: KINDS.find((kind) => kind === row['kind']) ?? 'other',
+    ...member('id', text('id')),
+    ...member('time', text('time')),
+    ...member('phase', text('phase')),
+    ...member('verdict', isPending ? 'deny' : verdictOf(row['outcome'])),
+    ...member('basis', text('basis')),
+    ...member('environment', text('environment')),
+    ...member('application', text('application')),
+    ...member('project', text('project')),
+    ...member('group', text('repository_group')),
+    ...member('team', text('team')),
+    ...member('requester', text('requester')),
+    ...member('set', text('set_digest')),
+    ...member('approval', text('approval')),
+    ...member('previous', digest === undefined || relation === undefined ? undefined : { digest, relation }),
+    ...member('object', text('object')),
+    ...member('objects', typeof objects === 'number' ? objects : undefined),
+    failed: textsAt(lists, 'failed'),
+    warned: textsAt(lists, 'warned'),
+    waived: textsAt(lists, 'waived'),
+    isPending,
+  };
+  return { record, otherSets: textsAt(lists, 'otherSets') };
+}
