@@ -2,10 +2,10 @@
 // The rules of a rollout for a terminal: those with violations one by one, and the others in lists.
 
 import { plural } from '../../pages/report/words.ts';
+import { OUTCOMES } from '../../reports/rollout/sighting.ts';
 import { wrap } from '../output/text/wrap.ts';
 import type { Readiness, RuleSummary } from './rules.ts';
 import { datesOf } from './schedule.ts';
-import { OUTCOMES } from '../../reports/rollout/sighting.ts';
 
 const LISTS: readonly (readonly [Readiness, string])[] = [
   ['clean', 'clean and safe to switch now'],

@@ -2,9 +2,9 @@
 // Lists the workloads with open violations, by team.
 import { bytewise } from '../../engine/decide/finding.ts';
 import type { FindMetadata } from '../../reports/rollout/metadata.ts';
+import { byOutcome, type Outcome, partsOf, type Sighting } from '../../reports/rollout/sighting.ts';
 import { type OpenViolation, openViolations } from './open.ts';
 import { byWorkload } from './owners.ts';
-import { byOutcome, type Outcome, partsOf, type Sighting } from '../../reports/rollout/sighting.ts';
 
 /** A workload, or another object such as a Role, with its open violations. The worst violation comes first. */
 export interface Workload {

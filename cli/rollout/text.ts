@@ -4,13 +4,13 @@
 import { oneLine } from '../../pages/escape/log.ts';
 import { exemptionText } from '../../pages/report/exemptions.ts';
 import { dateOf, objectName, plural } from '../../pages/report/words.ts';
+import { OUTCOMES } from '../../reports/rollout/sighting.ts';
 import { BOLD, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
 import { wrap } from '../output/text/wrap.ts';
 import { limitsOf, unmappedLimit } from './limits.ts';
 import type { OpenViolation } from './open.ts';
 import type { EnvironmentRollout, Rollout } from './report.ts';
 import { ruleBlocks } from './rules_text.ts';
-import { OUTCOMES } from '../../reports/rollout/sighting.ts';
 import { countOf, type Team, type Workload } from './teams.ts';
 
 /** `isWhole`: every workload of a team is printed, however many there are. */

@@ -7,8 +7,8 @@ import { APPROVAL_RULE } from '../../engine/people/approval.ts';
 import { DELIVERY_TYPES, environmentsIn, isAboutDelivery, setsIn } from '../../engine/record/delivery.ts';
 import { isDecisionType } from '../../engine/record/predicate.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
-import type { IndexedRecord } from '../site/index.ts';
-import { type FindTeam, repositoryOf } from './owners.ts';
+import type { IndexedRecord, Sources } from '../site/index.ts';
+import { type FindTeam, type Groups, groupsOf, namespaceOf, repositoryOf } from './owners.ts';
 
 /** A record as the index stores it. Its `group` is only the group of a repository, because the Project's people can change. */
 export interface Columns {
@@ -32,7 +32,7 @@ export function member<Name extends string, Value>(
 
 export const verdictOf = (text: unknown): IndexedRecord['verdict'] => VERDICTS.find((one) => one === text);
 
-export function columnsOf({ number, payload }: Row, teamOf: FindTeam): Columns {
+export function columnsOf({ number, payload }: Pick<Row, 'number' | 'payload'>, teamOf: FindTeam): Columns {
   const statement = parsed(payload);
   const predicate = at(statement, 'predicate');
   const predicateType = textAt(statement, 'predicateType') ?? '';
@@ -50,7 +50,9 @@ export function columnsOf({ number, payload }: Row, teamOf: FindTeam): Columns {
   const [environment, ...others] = new Set(isDelivery ? environmentsIn(statement) : []);
   const record: IndexedRecord = {
     ...common,
-    kind: (['applied', 'delivery-event'] as const).find((kind) => DELIVERY_TYPES[kind] === predicateType) ?? 'other',
+    kind:
+      (['applied', 'delivery-event'] as const).find((kind) => DELIVERY_TYPES[kind] === predicateType) ??
+      'other',
     // A record about several environments is only for visitors who see all of them.
     ...member('environment', others.length === 0 ? environment : undefined),
     ...member('set', set),
@@ -59,6 +61,18 @@ export function columnsOf({ number, payload }: Row, teamOf: FindTeam): Columns {
   };
   return { record, otherSets };
 }
+
+/** The columns of a statement that is not in the ledger. Its `entry` is -1, and its team is a namespace. */
+export function recordOf(sources: Pick<Sources, 'found'>, statement: Uint8Array): IndexedRecord {
+  const { record } = columnsOf({ number: -1, payload: statement }, namespaceOf);
+  return withGroup(record, groupsOf(sources));
+}
+
+/** Gives a record without a repository the first group of its requester. */
+export const withGroup = (record: IndexedRecord, groups: Groups): IndexedRecord => ({
+  ...member('group', groups.get(record.requester ?? '')),
+  ...record,
+});
 
 function parsed({ buffer, byteOffset, byteLength }: Uint8Array): unknown {
   try {

@@ -9,7 +9,10 @@ export type Condition = readonly [text: string, ...values: SQLInputValue[]];
 /** Joins conditions by AND. Undefined ones are left out. */
 export function whereOf(conditions: readonly (Condition | undefined)[]): Condition {
   const given = conditions.filter((condition) => condition !== undefined);
-  return [given.map(([text]) => `(${text})`).join(' AND ') || 'true', ...given.flatMap(([, ...values]) => values)];
+  return [
+    given.map(([text]) => `(${text})`).join(' AND ') || 'true',
+    ...given.flatMap(([, ...values]) => values),
+  ];
 }
 
 /** The plus keeps SQLite from looking each value up; the caller has chosen the index. */

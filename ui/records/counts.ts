@@ -12,7 +12,17 @@ import { millisecondsOf, type StoredRow } from './stored.ts';
 
 const [WEEKS, OWNERS, RULES] = [1, 2, 4];
 const NUMBERS = ['decisions', 'denied', 'pending', 'errors', 'warned', 'waived'] as const;
-const KEY = ['layer', 'day', 'environment', 'phase', 'project', 'repository_group', 'requester', 'team', 'rule'];
+const KEY = [
+  'layer',
+  'day',
+  'environment',
+  'phase',
+  'project',
+  'repository_group',
+  'requester',
+  'team',
+  'rule',
+];
 
 const ADD = `INSERT INTO tally VALUES (${[...KEY, ...NUMBERS].map(() => '?')})
   ON CONFLICT DO UPDATE SET ${NUMBERS.map((name) => `${name} = ${name} + excluded.${name}`)}`;
@@ -50,16 +60,29 @@ function* cellsOf(record: IndexedRecord) {
     for (const layer of [0, WEEKS, OWNERS, OWNERS | WEEKS]) {
       const owners = layer & OWNERS ? [project, group, person, team] : ['', '', '', ''];
       const start = layer & WEEKS ? mondayOf(day) : day;
-      yield { key: [rule === '' ? layer : layer | RULES, start, environment, phase, ...owners, rule], numbers };
+      yield {
+        key: [rule === '' ? layer : layer | RULES, start, environment, phase, ...owners, rule],
+        numbers,
+      };
     }
   }
 }
 
-function numbersOf({ verdict, isPending, failed, warned, waived }: IndexedRecord, rule: string): readonly number[] {
+function numbersOf(
+  { verdict, isPending, failed, warned, waived }: IndexedRecord,
+  rule: string,
+): readonly number[] {
   const has = (rules: readonly string[]): boolean => (rule === '' ? rules.length > 0 : rules.includes(rule));
   const isCause = rule === '' || has(failed);
   const isDenied = verdict === 'deny' && !isPending;
-  return [true, isCause && isDenied, isCause && isPending, isCause && verdict === 'error', has(warned), has(waived)].map(Number);
+  return [
+    true,
+    isCause && isDenied,
+    isCause && isPending,
+    isCause && verdict === 'error',
+    has(warned),
+    has(waived),
+  ].map(Number);
 }
 
 /** The columns that each key is made from. */
@@ -76,14 +99,26 @@ const GROUPED: Readonly<Record<CountKey, string>> = {
 /** Days beyond every date, and a Monday and a Sunday. */
 const [EARLIEST, LATEST] = [mondayOf(-1e9), mondayOf(1e9) - 1];
 
-export function count(file: IndexFile, groups: Groups, filter: CountFilter, by: readonly CountKey[]): readonly Counted[] {
-  const uses = (key: 'project' | 'group' | 'team' | 'rule'): boolean => by.includes(key) || filter[key] !== undefined;
+export function count(
+  file: IndexFile,
+  groups: Groups,
+  filter: CountFilter,
+  by: readonly CountKey[],
+): readonly Counted[] {
+  const uses = (key: 'project' | 'group' | 'team' | 'rule'): boolean =>
+    by.includes(key) || filter[key] !== undefined;
   const layer = (uses('project') || uses('group') || uses('team') ? OWNERS : 0) | (uses('rule') ? RULES : 0);
   const columns = [...by.map((key) => GROUPED[key]), ...(by.includes('group') ? ['requester'] : [])];
-  const selected = [...columns.map((column, index) => `${column} AS k${index}`), ...NUMBERS.map((name) => `sum(${name}) AS ${name}`)];
+  const selected = [
+    ...columns.map((column, index) => `${column} AS k${index}`),
+    ...NUMBERS.map((name) => `sum(${name}) AS ${name}`),
+  ];
   const sums = new Map<string, Counted>();
   for (const [span, first, last] of spansOf(filter, by.includes('day'))) {
-    const [where, ...values] = whereOf([['layer = ? AND day BETWEEN ? AND ?', layer | span, first, last], ...conditionsOf(filter, groups)]);
+    const [where, ...values] = whereOf([
+      ['layer = ? AND day BETWEEN ? AND ?', layer | span, first, last],
+      ...conditionsOf(filter, groups),
+    ]);
     const grouping = columns.length === 0 ? 'HAVING count(*) > 0' : `GROUP BY ${columns}`;
     for (const row of file.sql(`SELECT ${selected} FROM tally WHERE ${where} ${grouping}`).all(...values)) {
       const keys = keysOf(row, by, groups);
@@ -105,7 +140,10 @@ export function count(file: IndexFile, groups: Groups, filter: CountFilter, by: 
 }
 
 /** Splits a period into whole weeks and the days at both ends. */
-function spansOf({ from, to }: CountFilter, isByDay: boolean): readonly (readonly [span: number, first: number, last: number])[] {
+function spansOf(
+  { from, to }: CountFilter,
+  isByDay: boolean,
+): readonly (readonly [span: number, first: number, last: number])[] {
   const [first, last] = [from === undefined ? EARLIEST : dayOf(from), to === undefined ? LATEST : dayOf(to)];
   const [start, end] = [mondayOf(first + 6), mondayOf(last + 1)];
   if (isByDay || start >= end) return [[0, first, last]];

@@ -29,6 +29,10 @@ const SCHEMA = `
     set_digest TEXT, approval TEXT, previous TEXT, relation TEXT, object TEXT, objects REAL, lists TEXT, is_latest INTEGER) STRICT;
   ${['digest', 'kind', 'id', 'phase', 'outcome', 'environment', 'application', 'project', 'repository_group', 'team', 'requester', 'approval', 'previous'].map(having).join('\n')}
   CREATE INDEX by_set_digest ON record (set_digest, environment, phase) WHERE set_digest IS NOT NULL;
+  CREATE INDEX by_object ON record (object, environment, phase) WHERE object IS NOT NULL;
+  CREATE INDEX by_phase_in ON record (phase, environment) WHERE phase IS NOT NULL;
+  CREATE INDEX by_outcome_in ON record (outcome, environment, phase) WHERE outcome IS NOT NULL;
+  CREATE INDEX by_kind_in ON record (kind, environment) WHERE phase IS NULL;
   CREATE INDEX by_latest ON record (outcome) WHERE is_latest = 1;
   CREATE INDEX by_allowed ON record (environment, coalesce(application, project, '')) WHERE phase = 'check' AND outcome = 'allow';
   CREATE TABLE tag (name TEXT, value TEXT, tagged INTEGER, PRIMARY KEY (name, value, tagged)) STRICT, WITHOUT ROWID;

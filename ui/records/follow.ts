@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // Brings the index up to date with the ledger, in slices so small that the thread answers requests in between.
-import { createPublicKey } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { AttestError } from '../../attest/error.ts';
 import { type Removal, readRemoval, ruleOf } from '../../attest/ledger/parts/removal.ts';
+import { openReader } from '../../attest/ledger/reading/reader.ts';
 import { isUnreadable, type Row, type Rows } from '../../attest/ledger/reading/rows.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
 import { type Columns, columnsOf } from './columns.ts';
 import type { IndexFile } from './file.ts';
 import type { FindTeam } from './owners.ts';
-import { addSlice, type Hole, holesOf, noteRemovals, type Position, positionOf, removeRange, restart, type Slice } from './store.ts';
+import {
+  addSlice,
+  type Hole,
+  holesOf,
+  noteRemovals,
+  type Position,
+  positionOf,
+  removeRange,
+  restart,
+  type Slice,
+} from './store.ts';
 
 /** The records of one transaction, and of one turn of the event loop while reading. */
 const [SLICE, STEP] = [128, 32];
@@ -36,13 +46,12 @@ export async function follow(pass: Pass): Promise<void> {
   // The position is read before the size, because another process may index newer records in between.
   const start = positionOf(file);
   const size = await rows.size();
-  if (start.ledger !== ledger || start.indexed > size || (await isRewritten(pass))) restart(file, start, ledger);
+  if (start.ledger !== ledger || start.indexed > size || (await isRewritten(pass)))
+    restart(file, start, ledger);
   pass.onProgress(size);
   const notes = await rows.removals();
-  const removals = (): readonly Removal[] => {
-    const key = createPublicKey({ key: Buffer.from(publicKey), format: 'der', type: 'spki' });
-    return notes.flatMap((note) => readRemoval(note, origin, key) ?? []);
-  };
+  const { publicKey: key } = await openReader(rows);
+  const removals = (): readonly Removal[] => notes.flatMap((note) => readRemoval(note, origin, key) ?? []);
   let removedBy: ReturnType<typeof ruleOf> | undefined;
   const isRemoved = (entry: number): boolean => {
     removedBy ??= ruleOf(removals());
@@ -79,14 +88,23 @@ async function applyRemovals(pass: Pass, removals: readonly Removal[], notes: nu
   const at = positionOf(pass.file);
   const next = pass.file.sql('SELECT min(entry) AS entry FROM record WHERE entry >= ? AND entry < ?');
   for (const [first, until] of removals.flatMap(({ ranges }) => ranges))
-    for (let entry = next.get(first, until)?.['entry']; typeof entry === 'number'; entry = next.get(first, until)?.['entry']) {
+    for (
+      let entry = next.get(first, until)?.['entry'];
+      typeof entry === 'number';
+      entry = next.get(first, until)?.['entry']
+    ) {
       removeRange(pass.file, entry, Math.min(until, entry + SLICE));
       await pause(pass);
     }
   noteRemovals(pass.file, at, notes);
 }
 
-async function readSlice(pass: Pass, first: number, until: number, isRemoved: (entry: number) => boolean): Promise<Slice> {
+async function readSlice(
+  pass: Pass,
+  first: number,
+  until: number,
+  isRemoved: (entry: number) => boolean,
+): Promise<Slice> {
   const records: Columns[] = [];
   const holes: Hole[] = [];
   const { found, why } = await rowsIn(pass.rows, first, until);
@@ -105,7 +123,11 @@ async function readSlice(pass: Pass, first: number, until: number, isRemoved: (e
 }
 
 /** Reads rows. A lost or damaged part must not keep newer records out of the index, so its rows count as missing. */
-async function rowsIn(rows: Rows, first: number, until: number): Promise<{ found: ReadonlyMap<number, Row>; why: string }> {
+async function rowsIn(
+  rows: Rows,
+  first: number,
+  until: number,
+): Promise<{ found: ReadonlyMap<number, Row>; why: string }> {
   try {
     const read = await rows.entries(first, until);
     return { found: new Map(read.map((row) => [row.number, row])), why: 'the ledger is damaged there' };
@@ -113,7 +135,8 @@ async function rowsIn(rows: Rows, first: number, until: number): Promise<{ found
     const isLasting = error instanceof AttestError && /^(?:ARCHIVE_|LEDGER_CORRUPT)/.test(error.code);
     if (!isLasting) throw error;
     const here = await rows.firstHere();
-    const found = first < here && here < until ? (await rowsIn(rows, here, until)).found : new Map<number, Row>();
+    const found =
+      first < here && here < until ? (await rowsIn(rows, here, until)).found : new Map<number, Row>();
     return { found, why: error.message };
   }
 }

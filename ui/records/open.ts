@@ -49,7 +49,14 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
       begun.resolve();
     };
     const rows = await sources.rows();
-    await follow({ file, rows, teamOf: teams.teamOf, retriesHoles: passes++ % HOLES_EVERY === 0, signal: stop.signal, onProgress });
+    await follow({
+      file,
+      rows,
+      teamOf: teams.teamOf,
+      retriesHoles: passes++ % HOLES_EVERY === 0,
+      signal: stop.signal,
+      onProgress,
+    });
     gaps = gapsOf(file);
   }
 
@@ -67,7 +74,8 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
     } catch (error) {
       if (stop.signal.aborted) return;
       isBroken ||= isDamaged(error);
-      if (tries > 1 && (isBusy(error) || isBroken)) return sleep(20).then(() => attempt(isBroken ? 1 : tries - 1));
+      if (tries > 1 && (isBusy(error) || isBroken))
+        return sleep(20).then(() => attempt(isBroken ? 1 : tries - 1));
       const message = isUnused(error) ? undefined : messageOf(error);
       if (message !== undefined && message !== failure)
         log({ level: 'warn', event: 'ui', message: `the pages cannot follow the ledger: ${message}` });
@@ -111,7 +119,12 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
     } catch (cause) {
       isBroken ||= isDamaged(cause);
       if (!isBroken && !isBusy(cause)) throw cause;
-      throw new UiError('UI_UNAVAILABLE', 'the index of the ledger is being rebuilt', 'try again in a moment', { cause });
+      throw new UiError(
+        'UI_UNAVAILABLE',
+        'the index of the ledger is being rebuilt',
+        'try again in a moment',
+        { cause },
+      );
     }
   }
 
@@ -121,12 +134,11 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
   return {
     progress,
     catchUp,
-    list: (filter, { limit, before }) => {
-      const found = read((from) => select(from, groupsOf(sources), filter, { limit: limit + 1, before, direction: 'DESC' }));
+    list: (filter, { limit, ...window }) => {
+      const found = read((from) => select(from, groupsOf(sources), filter, { ...window, limit: limit + 1 }));
       const records = found.slice(0, limit);
       return { records, ...member('next', found.length > limit ? records.at(-1)?.entry : undefined) };
     },
-    oldest: (filter) => read((from) => select(from, groupsOf(sources), filter, { limit: 1, direction: 'ASC' }))[0],
     lastAllowed: (environment) => read((from) => lastAllowed(from, groupsOf(sources), environment)),
     count: (filter, by) => read((from) => count(from, groupsOf(sources), filter, by)),
     row: async (entry) => (await (await sources.rows()).entries(entry, entry + 1))[0],
@@ -145,5 +157,7 @@ function gapsOf(file: IndexFile): string | undefined {
   const holes = holesOf(file);
   const missing = holes.reduce((sum, { first, until }) => sum + until - first, 0);
   const [first] = holes;
-  return first && `${plural(missing, 'record')} could not be read, the first at entry ${first.first}: ${first.why}`;
+  return (
+    first && `${plural(missing, 'record')} could not be read, the first at entry ${first.first}: ${first.why}`
+  );
 }

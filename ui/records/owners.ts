@@ -10,7 +10,9 @@ import type { Sources } from '../site/index.ts';
 const JOB = /^(?:project_path|repo):([^:]+)\/([^:/]+)(?::|$)/;
 
 /** The repository of the job that asked for a decision. */
-export function repositoryOf(predicate: unknown): { readonly project: string; readonly group: string } | undefined {
+export function repositoryOf(
+  predicate: unknown,
+): { readonly project: string; readonly group: string } | undefined {
   for (const evidence of listAt(predicate, 'evidence')) {
     // GitHub can add the numbers of owner and repository to their names.
     const subject = (textAt(evidence, 'token', 'subject') ?? '').replace(/@\d+(?=[/:]|$)/g, '');
@@ -37,6 +39,13 @@ export const membersOf = (groups: Groups, group: string): readonly string[] =>
 /** Finds the team of a decision, given the ids of the objects that it lists. */
 export type FindTeam = (predicate: unknown, objects: readonly string[]) => string | undefined;
 
+/** The first namespace of a decision's objects. A large set lists none of them, so its scope is used. */
+export const namespaceOf: FindTeam = (predicate, objects) =>
+  objects
+    .values()
+    .map((id) => partsOf(id).namespace)
+    .find((namespace) => namespace !== '') ?? textAt(textsAt(predicate, 'scope', 'namespaces')[0]);
+
 const TEAM_LABEL = 'team';
 /** Reading the inputs of a larger set would hold up the pages. */
 const MOST_OBJECTS = 1_000;
@@ -60,12 +69,7 @@ export function openTeams(state: string): { readonly teamOf: FindTeam; close(): 
   }
   return {
     teamOf: (predicate, objects) =>
-      labelOf(textAt(predicate, 'inputs', 'digest', 'sha256'), objects) ??
-      objects
-        .values()
-        .map((id) => partsOf(id).namespace)
-        .find((namespace) => namespace !== '') ??
-      textAt(textsAt(predicate, 'scope', 'namespaces')[0]),
+      labelOf(textAt(predicate, 'inputs', 'digest', 'sha256'), objects) ?? namespaceOf(predicate, objects),
     close: () => inputs?.close(),
   };
 }

@@ -33,7 +33,11 @@ export interface Slice {
 
 export function positionOf({ sql }: IndexFile): Position {
   const row = sql('SELECT * FROM state').get();
-  return { ledger: String(row?.['ledger']), indexed: Number(row?.['indexed']), removals: Number(row?.['removals']) };
+  return {
+    ledger: String(row?.['ledger']),
+    indexed: Number(row?.['indexed']),
+    removals: Number(row?.['removals']),
+  };
 }
 
 export const holesOf = ({ sql }: IndexFile): readonly Hole[] =>
@@ -70,7 +74,10 @@ export const addSlice = (file: IndexFile, at: Position, { first, until, records,
 /** Removes the records from `first` up to but not including `until`, and their counts. */
 export const removeRange = (file: IndexFile, first: number, until: number): void =>
   inTransaction(file.database, () => {
-    const removed = file.sql('DELETE FROM record WHERE entry >= ? AND entry < ? RETURNING *').all(first, until).map(columnsIn);
+    const removed = file
+      .sql('DELETE FROM record WHERE entry >= ? AND entry < ? RETURNING *')
+      .all(first, until)
+      .map(columnsIn);
     for (const tag of removed.flatMap(tagsOf))
       file.sql('DELETE FROM tag WHERE name = ? AND value = ? AND tagged = ?').run(...tag);
     tally(file, removed, -1);
@@ -107,7 +114,11 @@ function markLatest({ sql }: IndexFile, changed: readonly Columns[]): void {
   for (const own of Map.groupBy(checks, ({ set, environment }) => `${set} ${environment}`).values()) {
     const { set = null, environment = null } = own[0] ?? {};
     // The check that had the mark is among the newest ones, directly before those that were added.
-    const newest = sql(`SELECT entry, is_latest ${CHECKS} ORDER BY entry DESC LIMIT ?`).all(set, environment, own.length + 1);
+    const newest = sql(`SELECT entry, is_latest ${CHECKS} ORDER BY entry DESC LIMIT ?`).all(
+      set,
+      environment,
+      own.length + 1,
+    );
     for (const [index, { entry = null, is_latest }] of newest.entries())
       if ((index === 0) !== (is_latest === 1))
         sql('UPDATE record SET is_latest = ? WHERE entry = ?').run(index === 0 ? 1 : null, entry);

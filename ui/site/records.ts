@@ -60,6 +60,8 @@ export interface RecordFilter {
   readonly requester?: string | undefined;
   /** A statement about delivery matches each set that it names. */
   readonly set?: string | undefined;
+  /** The id of the first object. */
+  readonly object?: string | undefined;
   readonly approval?: string | undefined;
   /** The digest of the record that the selected ones name as their previous one. */
   readonly previous?: string | undefined;
@@ -108,10 +110,13 @@ export interface RecordIndex {
   catchUp(): Promise<void>;
   list(
     filter: RecordFilter,
-    page: { readonly limit: number; readonly before?: number | undefined },
+    page: {
+      readonly limit: number;
+      readonly before?: number | undefined;
+      /** Lists the entries above this number instead, the oldest first. -1 begins with the first record. */
+      readonly after?: number | undefined;
+    },
   ): RecordPage;
-  /** The first record that matches, such as the first check of a set. */
-  oldest(filter: RecordFilter): IndexedRecord | undefined;
   /** The latest allowing check of each application in an environment, the newest first. Checks without an application count by project. */
   lastAllowed(environment: string): readonly IndexedRecord[];
   /** Keys that a decision does not have, such as a project, are absent from `keys`. */
