@@ -113,7 +113,9 @@ export async function testSources({
   if (project !== undefined)
     writeFileSync(
       file,
-      project.includes('apiVersion:') ? project : `apiVersion: v1\nkind: Namespace\n${project}`,
+      project.includes('apiVersion:')
+        ? project
+        : `apiVersion: countersign.dev/v1alpha1\nkind: Project\n${project}`,
     );
   const found = project === undefined ? undefined : findProject(file, openYamlReader(installation.toolchain));
   if (records !== undefined) await record(state, records);
