@@ -15,5 +15,5 @@ export {
   RECORD_FILE,
   STATEMENTS_FOLDER,
 } from './files.ts';
-export { claimedRecord } from './record.ts';
+export { claimedRecord, claimedStatement } from './record.ts';
 export type { Approvals, ApprovedObject, ApprovedSet, Order, Refusal } from './set.ts';

@@ -24,11 +24,16 @@ export interface ClaimedRecord {
   readonly revokes: string | undefined;
 }
 
-/** Reads a record without verifying it. Returns undefined if the bytes have no envelope with a payload. */
-export function claimedRecord(bytes: Uint8Array): ClaimedRecord | undefined {
+/** The statement of a record, unverified. Returns undefined if the bytes have no envelope with a payload. */
+export function claimedStatement(bytes: Uint8Array): Uint8Array | undefined {
   const encoded =
     bytes.length > MAX_RECORD_BYTES ? undefined : textAt(parseFile(bytes)?.value, 'dsseEnvelope', 'payload');
-  const payload = encoded === undefined ? undefined : decodeAnyBase64(encoded);
+  return encoded === undefined ? undefined : decodeAnyBase64(encoded);
+}
+
+/** Reads a record without verifying it. Returns undefined if the bytes have no envelope with a payload. */
+export function claimedRecord(bytes: Uint8Array): ClaimedRecord | undefined {
+  const payload = claimedStatement(bytes);
   if (payload === undefined) return undefined;
   const predicate = at(parseStrict(payload)?.value, 'predicate');
   const time = Date.parse(textAt(predicate, 'time') ?? '');

@@ -40,6 +40,8 @@ export interface ApprovedSet {
   readonly images: ReadonlySet<string>;
   /** The people whose approvals counted. */
   readonly approvers: readonly string[];
+  /** The signed bytes of the record. Only a server keeps them, for its pages. */
+  readonly statement?: Uint8Array;
   /** Set if the record never counts here: signature, ledger, verdict, scope, or objects that do not match. Nothing else in the set is proved then. */
   readonly refusal?: Refusal;
   /** Set if the set may not be applied for the first time: another Project or other policies, missing approvals, an ended key. */

@@ -6,17 +6,22 @@ import { contentsOf, isNamespace, isWorkload } from './ids.ts';
 import { ADOPTED, type Situation } from './situation.ts';
 import { isInForce, nextTime } from './timeline.ts';
 
+/** A set without the content of its objects. */
+export interface SetOutline extends Pick<ApprovedSet, 'digest' | 'application' | 'deletes'> {
+  readonly objects: ReadonlyMap<string, Pick<ApprovedObject, 'digest'>>;
+}
+
 /** The digest that a set wants for an object. Undefined if it does not list the object. */
-export const wantedBy = (set: ApprovedSet, id: string): string | undefined =>
+export const wantedBy = (set: SetOutline, id: string): string | undefined =>
   set.objects.get(id)?.digest ?? (set.deletes.has(id) ? GONE : undefined);
 
-export const idsOf = (set: ApprovedSet): readonly string[] => [...set.objects.keys(), ...set.deletes];
+export const idsOf = (set: SetOutline): readonly string[] => [...set.objects.keys(), ...set.deletes];
 
 /**
  * Whether a set is a version of the same application as an earlier one, and so ends it as a whole. Approvers do not sign the name of an
  * application. A name can therefore keep sets apart, but it never joins them.
  */
-export function replaces(next: ApprovedSet, earlier: ApprovedSet): boolean {
+export function replaces(next: SetOutline, earlier: SetOutline): boolean {
   if (next.digest === earlier.digest || next.application !== earlier.application) return false;
   const ids = idsOf(earlier).filter((id) => !isNamespace(id));
   const isShared = (id: string): boolean => wantedBy(next, id) !== undefined;

@@ -70,7 +70,8 @@ export async function readTimelines(
   return { statements, size, ignored };
 }
 
-function isSignedBy(
+/** Whether one of these keys (SPKI DER) has signed the row. */
+export function isSignedBy(
   { payload, payloadType, signature, publicKey }: Row,
   keys: readonly Uint8Array[],
 ): boolean {
@@ -81,7 +82,7 @@ function isSignedBy(
 }
 
 /** Collects the parts of snapshots. Only a complete snapshot replaces the entries before it. */
-function openSnapshots() {
+export function openSnapshots() {
   const parts = new Map<string, Set<number>>();
   const covers = new Map<string, number>();
   return {

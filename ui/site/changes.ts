@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // A change is one set of objects in one environment, from its first check to its end. ui/changes implements this.
+import type { Applied } from '../../engine/delivery/applied.ts';
+import type { Timeline } from '../../engine/delivery/timeline.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { PublishedSet } from './link.ts';
 import type { ApprovalState } from './people.ts';
 import type { Scope } from './visitor.ts';
 
-/** Where a change stands. `approved` has its approvals and needs a new check. `released` has a record that allows it. */
+/**
+ * Where a change stands. `approved` has its approvals and needs a new check. `released` has a record that allows it, and `unverified` has
+ * one that no trusted key signed. The webhook does not accept the bundle of a `refused` change. An `expired` one has waited too long.
+ */
 export type Stage =
   | 'denied'
   | 'waiting'
   | 'rejected'
   | 'approved'
+  | 'unverified'
   | 'released'
+  | 'refused'
+  | 'expired'
   | 'applying'
   | 'applied'
   | 'superseded'
@@ -52,14 +62,37 @@ export interface Change {
   /** The time of its first check, RFC 3339. */
   readonly since: string;
   readonly stage: Stage;
+  /** The stage in one sentence. */
+  readonly note: string;
+  /** The next thing to do, in lower case as a hint of an error. */
+  readonly remedy?: string;
+  /** The set that has taken its place. */
+  readonly successor?: string;
   readonly way: readonly Step[];
   readonly approvals: ApprovalState;
   readonly objects: number;
   readonly images: readonly string[];
 }
 
+/** The content of a change, from its latest check. */
+export interface ChangeDetail {
+  readonly decision: DecisionPredicate;
+  /** The digest of each object by its id. Undefined for a large set whose listing this server does not have. */
+  readonly objects: ReadonlyMap<string, string> | undefined;
+  readonly deletes: readonly string[];
+  /** Of a set in force: the objects that the webhook reports as missing, and as left over. */
+  readonly missing: readonly string[];
+  readonly extra: readonly string[];
+}
+
+/** The timeline of an environment in one cluster. */
+export interface ClusterTimeline {
+  readonly cluster: Applied['cluster'];
+  readonly timeline: Timeline;
+}
+
 export interface Changes {
-  /** The newest first. `next` is the value of `before` for the next page. */
+  /** The newest first. `next` is the value of `before` for the next page. With a stage, a short page can have a next one. */
   list(query: {
     readonly scope: Scope;
     readonly stage?: Stage | undefined;
@@ -78,5 +111,14 @@ export interface Changes {
   before(change: Pick<Change, 'environment' | 'set'>): Promise<Change | undefined>;
   /** The statement of a change's latest check, from the ledger or from a record source. */
   statementOf(change: Pick<Change, 'environment' | 'set'>): Promise<Uint8Array | undefined>;
+  detailOf(change: Pick<Change, 'environment' | 'set'>): Promise<ChangeDetail | undefined>;
+  /** The normal form of each object by its id. Undefined if no record source has a bundle of the set that verifies. */
+  objectsOf(
+    change: Pick<Change, 'environment' | 'set'>,
+  ): Promise<ReadonlyMap<string, Uint8Array> | undefined>;
+  /** The bundles in the record sources that never count, the newest first. */
+  refused(environment: string): Promise<readonly PublishedSet[]>;
+  /** The sets in force in each cluster, the most recently active first. Empty for an environment that requires no record. */
+  timelines(environment: string): Promise<readonly ClusterTimeline[]>;
   close(): Promise<void>;
 }

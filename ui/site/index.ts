@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The contracts between the parts of the site: visitors, routes, addresses, and the shared views of ledger and statements.
 export { ADDRESSES, type DecisionsQuery, withQuery } from './addresses.ts';
-export type { Change, Changes, Stage, Step } from './changes.ts';
+export type { Change, ChangeDetail, Changes, ClusterTimeline, Stage, Step } from './changes.ts';
 export { notFound, UI_STATUS, UiError, type UiErrorCode } from './error.ts';
-export type { HealthCheck, ServerLink } from './link.ts';
+export type { HealthCheck, PublishedSet, ServerLink } from './link.ts';
 export type { ApprovalState, GivenApproval, People, RoleState } from './people.ts';
 export { choiceIn, numberIn, textIn, timeIn } from './query.ts';
 export type {

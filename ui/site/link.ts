@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the pages ask of the server that they belong to. The answers cross a thread, so they are plain values.
+import type { ApprovedSet } from '../../engine/approved/set.ts';
 import type { StatementFile } from '../../engine/people/index.ts';
 
 /** One part of the guard and its state. */
@@ -12,11 +13,30 @@ export interface HealthCheck {
   readonly next?: string;
 }
 
+/** A change bundle of a record source, without its content. */
+export type PublishedSet = Pick<
+  ApprovedSet,
+  | 'digest'
+  | 'record'
+  | 'id'
+  | 'environment'
+  | 'time'
+  | 'startBy'
+  | 'application'
+  | 'refusal'
+  | 'startRefusal'
+  | 'revoked'
+>;
+
 export interface ServerLink {
   /** The health of webhook, ledger, certificates, policies and record sources. */
   health(): Promise<readonly HealthCheck[]>;
   /** The signed statements of people that the record sources hold. */
   published(): Promise<readonly StatementFile[]>;
+  /** The change bundles that the record sources hold for protected environments. */
+  sets(): Promise<readonly PublishedSet[]>;
+  /** One of those bundles with its objects, by the digest of its record. An unrefused one if there are several. */
+  approvedSet(record: string): Promise<ApprovedSet | undefined>;
   /** The public keys (SPKI DER) that sign this server's records. */
   recordKeys(): Promise<readonly Uint8Array[]>;
   /** Makes the server read signed statements again, so that a new one counts at once. */

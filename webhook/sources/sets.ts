@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The verdicts on change bundles. This thread keeps only a summary of each; the files stay in the cache until they are verified again.
 import { at } from '../../attest/members.ts';
-import { type ApprovedSet, type ChangeFiles, STATEMENTS_FOLDER } from '../../engine/approved/index.ts';
+import {
+  type ApprovedSet,
+  type ChangeFiles,
+  claimedStatement,
+  RECORD_FILE,
+  STATEMENTS_FOLDER,
+} from '../../engine/approved/index.ts';
 import { claimedBy } from '../../engine/people/claimed.ts';
 import { type StatementFile, statementId } from '../../engine/people/index.ts';
 import { type Item, type ItemId, itemName, itemOf } from '../../project/changes/items.ts';
@@ -73,7 +79,7 @@ export function openSets({ cache, takeStatement, isRevoked, warn }: SetsParts): 
       .filter((one) => one.isWaiver || isRevoked(one))
       .map((one) => takeStatement(one.item, now));
     const startBy = Date.parse(set?.startBy ?? '');
-    settle(item.digest, set, {
+    settle(item.digest, set && withStatement(set, files), {
       basis,
       names: [set?.digest ?? '', set?.record ?? '', ...inside.map(({ id }) => id)],
       timeMs: Date.parse(set?.time ?? '') || 0,
@@ -153,6 +159,13 @@ export function openSets({ cache, takeStatement, isRevoked, warn }: SetsParts): 
       return { sets, hasMore: stale.length > 0 };
     },
   };
+}
+
+/** Adds the statement of a proved record, in a buffer of its own. */
+function withStatement(set: ApprovedSet, files: ChangeFiles): ApprovedSet {
+  const record = set.refusal === undefined ? files.get(RECORD_FILE) : undefined;
+  const statement = record && claimedStatement(record);
+  return statement === undefined ? set : { ...set, statement: new Uint8Array(statement) };
 }
 
 const UNPROVED = { digest: '', json: new Uint8Array() };

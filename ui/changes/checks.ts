@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads one check, from the ledger or from a record source.
+import type { SetOutline } from '../../engine/delivery/succession.ts';
+import { EngineError } from '../../engine/error.ts';
+import { type ListedObjects, objectsOf } from '../../engine/record/listing.ts';
+import { type DecisionPredicate, decisionOf } from '../../engine/record/predicate.ts';
+import { listsIn } from '../../project/ledger/lists.ts';
+import { isSignedBy } from '../../project/ledger/timeline.ts';
+import type { IndexedRecord, PublishedSet, Site } from '../site/index.ts';
+import type { Keys } from './keys.ts';
+import { openRecent } from './recent.ts';
+
+/** Names a check without reading it. `record` is the digest of its statement. */
+export type CheckRef = {
+  readonly environment: string;
+  readonly set: string;
+  readonly record: string;
+  /** Milliseconds of Unix time. */
+  readonly time: number;
+  readonly isAllow: boolean;
+} & (
+  | { readonly indexed: IndexedRecord; readonly published?: undefined }
+  | { readonly indexed?: undefined; readonly published: PublishedSet }
+);
+
+interface Content {
+  readonly statement: Uint8Array;
+  readonly decision: DecisionPredicate;
+  /** Undefined for a large set whose listing this server does not have. */
+  readonly outline: SetOutline | undefined;
+  /** The key of an allow in the ledger, if its signature is valid. */
+  readonly signer?: Uint8Array | undefined;
+}
+
+export type Check = CheckRef &
+  Content & {
+    /** Whether the check allows its set, and a trusted key has signed it. */
+    readonly isRelease: boolean;
+  };
+
+/** Undefined for a record that is no check of a set in an environment. */
+export function refOfRecord(indexed: IndexedRecord): CheckRef | undefined {
+  const { environment, set, digest: record, verdict } = indexed;
+  const time = Date.parse(indexed.time ?? '');
+  if (environment === undefined || set === undefined || Number.isNaN(time)) return undefined;
+  return { environment, set, record, time, isAllow: verdict === 'allow', indexed };
+}
+
+export function refOfBundle(published: PublishedSet): CheckRef {
+  const { environment, digest: set, record, time } = published;
+  return { environment, set, record, time: Date.parse(time), isAllow: true, published };
+}
+
+/** Reads a check. Undefined if retention has removed it, or if its statement is malformed. Rejects with {AttestError} LEDGER_* */
+export type ReadCheck = (ref: CheckRef, keys: Keys) => Promise<Check | undefined>;
+
+const MOST_BYTES = 16 * 1024 * 1024;
+const BYTES_OF_OBJECT = 150;
+
+export function openChecks({ records, server, place }: Omit<Site, 'changes'>): ReadCheck {
+  const cache = openRecent<Content>(MOST_BYTES);
+
+  async function fromLedger(entry: number): Promise<Content | undefined> {
+    const row = await records.row(entry);
+    const decision = row && decisionOf(row.payload);
+    if (row === undefined || decision === undefined || decision instanceof EngineError) return undefined;
+    const isSigned = decision.verdict === 'allow' && isSignedBy(row, [row.publicKey]);
+    const outline = outlineOf(decision, listedIn(decision, place.state));
+    return { statement: row.payload, decision, outline, signer: isSigned ? row.publicKey : undefined };
+  }
+
+  async function fromBundle(record: string): Promise<Content | undefined> {
+    const set = await server?.approvedSet(record);
+    if (set?.statement === undefined || set.refusal !== undefined) return undefined;
+    const decision = decisionOf(set.statement);
+    if (decision instanceof EngineError) return undefined;
+    const objects = [...set.objects].map(([id, { digest }]) => ({ id, digest: { sha256: digest } }));
+    const outline = outlineOf(decision, { objects, deletes: [...set.deletes] });
+    return { statement: set.statement, decision, outline };
+  }
+
+  return async (ref, keys) => {
+    const key = `${ref.indexed?.entry ?? 'bundle'} ${ref.record}`;
+    const content =
+      cache.get(key) ?? (await (ref.indexed ? fromLedger(ref.indexed.entry) : fromBundle(ref.record)));
+    if (content === undefined) return undefined;
+    const { statement, outline, signer } = content;
+    cache.set(key, content, statement.length + (outline?.objects.size ?? 0) * BYTES_OF_OBJECT);
+    const isTrusted = signer !== undefined && keys.mayRelease(signer, ref.environment, new Date(ref.time));
+    return { ...ref, ...content, isRelease: ref.published !== undefined || isTrusted };
+  };
+}
+
+function listedIn({ set }: DecisionPredicate, state: string): ListedObjects | undefined {
+  try {
+    return objectsOf(set, listsIn(state));
+  } catch (error) {
+    if (error instanceof EngineError) return undefined;
+    throw error;
+  }
+}
+
+const outlineOf = ({ set, scope }: DecisionPredicate, listed: ListedObjects | undefined) =>
+  listed && {
+    digest: set.digest.sha256,
+    ...(scope.application !== undefined && { application: scope.application }),
+    objects: new Map(listed.objects.map(({ id, digest }) => [id, { digest: digest.sha256 }])),
+    deletes: new Set(listed.deletes),
+  };

@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+// The changes of each environment, from their first check to their end.
+// - checks.ts reads checks from the ledger and from record sources (published.ts). history.ts finds the checks of a set and of an application.
+// - fate.ts decides the stage: by the webhook's timelines (delivered.ts), or by admissions where there is no timeline (admitted.ts).
+// - change.ts and way.ts assemble a change. lists.ts finds changes, and open.ts keeps the results until something changes.
+export { imageText, objectText } from './names.ts';
+export { openChanges } from './open.ts';
+export { STAGES, stageMark, stageText, wayPart } from './parts.ts';
+export { openRecent, type Recent } from './recent.ts';

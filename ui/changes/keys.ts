@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+// The keys whose records count on the pages. Anybody who can write to a shared ledger can add records with a key of their own.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Trust } from '../../attest/trust/index.ts';
+import { Refusal } from '../../attest/verify/refusal.ts';
+import { checkKeyTime, keyOf } from '../../attest/verify/signer.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { trustOf } from '../../project/people/standing.ts';
+import { readTrustFile } from '../../project/trust_file.ts';
+import type { Sources } from '../site/index.ts';
+
+export interface Keys {
+  readonly project: Project | undefined;
+  /** The public keys (SPKI DER) that may sign statements about applied sets. The keys of pipelines may not. */
+  readonly webhook: readonly Uint8Array[];
+  /** Whether this key was allowed to sign a check for the environment at that time. */
+  mayRelease(key: Uint8Array, environment: string, time: Date): boolean;
+}
+
+/** Returns the function that gives the keys. The result stays the same object until the Project changes. */
+export function followKeys(sources: Sources): () => Promise<Keys> {
+  let last: Keys | undefined;
+  return async () => {
+    const project = sources.found()?.project;
+    if (last !== undefined && last.project === project) return last;
+    const own = await ownKeys(sources);
+    const keys = keysOf(own, project);
+    // A state folder gets its key with the first record.
+    if (own.length > 0) last = keys;
+    return keys;
+  };
+}
+
+async function ownKeys({ server, place }: Sources): Promise<readonly Uint8Array[]> {
+  if (server !== undefined) return server.recordKeys();
+  const file = join(place.state, 'trust.json');
+  return existsSync(file) ? readTrustFile(file).keys.map(({ der }) => der) : [];
+}
+
+function keysOf(own: readonly Uint8Array[], project: Project | undefined): Keys {
+  const trust = project && trustOf(project);
+  const earlier = (trust?.keys ?? []).filter(({ name }) => project?.webhookKeys?.includes(name));
+  return {
+    project,
+    webhook: [...own, ...earlier.map(({ der }) => der)],
+    mayRelease(key, environment, time) {
+      const isSame = (der: Uint8Array): boolean => Buffer.compare(der, key) === 0;
+      const listed = trust?.keys.find(({ der }) => isSame(der));
+      // The limits that the Project gives a key also hold for the key of this server.
+      if (trust === undefined || listed === undefined) return own.some(isSame);
+      return isValid(listed.id, trust, environment, time);
+    },
+  };
+}
+
+function isValid(id: string, trust: Trust, environment: string, time: Date): boolean {
+  try {
+    checkKeyTime(keyOf(id, trust, { use: 'record', environment }), time);
+    return true;
+  } catch (error) {
+    if (error instanceof Refusal) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// Lists changes by their latest check. The checks of the ledger and the bundles of the record sources are merged by time.
+import { setImmediate as turn } from 'node:timers/promises';
+import { type Change, type Changes, type RecordIndex, type Stage, sees, UiError } from '../site/index.ts';
+import { type CheckRef, refOfBundle, refOfRecord } from './checks.ts';
+import { latestOf } from './history.ts';
+import { placeOf } from './published.ts';
+import type { View, Views } from './view.ts';
+
+type Query = Parameters<Changes['list']>[0];
+
+/** The last entry of the ledger and the last bundle that a page has looked at. */
+interface Cursor {
+  entry: number | undefined;
+  place: string | undefined;
+}
+
+/** A page looks at this many checks beyond its limit. A rare stage can therefore give a short page that has a next one. */
+const MOST_SKIPPED = 400;
+const AT_ONCE = 50;
+
+/** The verdict that the latest check must have for a stage. */
+const VERDICTS: Readonly<Partial<Record<Stage, 'pending' | 'allow'>>> = {
+  ...{ waiting: 'pending', approved: 'pending', rejected: 'pending' },
+  ...{ released: 'allow', unverified: 'allow', refused: 'allow' },
+};
+
+function cursorOf(text: string | undefined): Cursor {
+  const found = /^(\d{1,15})?-([0-9a-f]{22,24})?$/.exec(text ?? '-');
+  if (found === null)
+    throw new UiError(
+      'UI_REQUEST',
+      'the parameter "before" must be the value of "next" of an earlier page',
+      'leave it out to get the first page',
+    );
+  return { entry: found[1] === undefined ? undefined : Number(found[1]), place: found[2] };
+}
+
+function* ledgerRefs(records: RecordIndex, { scope, project, stage }: Query, from: number | undefined) {
+  const filter = {
+    scope,
+    kind: 'decision',
+    phase: 'check',
+    project,
+    verdict: stage && VERDICTS[stage],
+  } as const;
+  let before = from;
+  do {
+    const page = records.list(filter, { limit: AT_ONCE, before });
+    yield* page.records;
+    before = page.next;
+  } while (before !== undefined);
+}
+
+/** @throws {UiError} UI_REQUEST for a malformed cursor */
+export async function listChanges(
+  records: RecordIndex,
+  views: Views,
+  query: Query,
+): ReturnType<Changes['list']> {
+  const cursor = cursorOf(query.before);
+  const bundles = [...(await views.published())]
+    .flatMap(([environment, { verified }]) => (sees(query.scope, environment) ? verified : []))
+    .filter(({ application }) => query.project === undefined || application === query.project)
+    .map((set) => ({ set, place: placeOf(set) }))
+    .filter(({ place }) => cursor.place === undefined || place < cursor.place)
+    .sort((a, b) => (a.place < b.place ? -1 : 1));
+  const ledger = ledgerRefs(records, query, cursor.entry);
+  const known = new Map<string, View>();
+  const changes: Change[] = [];
+  let record = ledger.next().value;
+
+  /** Takes the newer of the two next checks. */
+  const take = (): CheckRef | undefined => {
+    const [bundle, own] = [bundles.at(-1), record];
+    if (
+      own === undefined ||
+      (bundle !== undefined && Date.parse(bundle.set.time) > Date.parse(own.time ?? ''))
+    ) {
+      cursor.place = bundles.pop()?.place;
+      return bundle && refOfBundle(bundle.set);
+    }
+    [cursor.entry, record] = [own.entry, ledger.next().value];
+    return refOfRecord(own);
+  };
+
+  for (let looked = 1; record !== undefined || bundles.length > 0; looked++) {
+    const next = `${cursor.entry ?? ''}-${cursor.place ?? ''}`;
+    if (looked > query.limit + MOST_SKIPPED) return { changes, next };
+    if (looked % AT_ONCE === 0) await turn();
+    const ref = take();
+    if (ref === undefined) continue;
+    const view = known.get(ref.environment) ?? (await views.of(ref.environment));
+    known.set(ref.environment, view);
+    const change = mayBe(ref, query.stage) && isLatest(view, ref) ? await view.change(ref.set) : undefined;
+    if (change === undefined || (query.stage ?? change.stage) !== change.stage) continue;
+    if (changes.length === query.limit) return { changes, next };
+    changes.push(change);
+  }
+  return { changes };
+}
+
+const mayBe = ({ isAllow }: CheckRef, stage: Stage | undefined): boolean =>
+  !isAllow || stage === undefined || (stage !== 'denied' && VERDICTS[stage] !== 'pending');
+
+function isLatest(view: View, { set, record, indexed }: CheckRef): boolean {
+  const latest = latestOf(view, set);
+  return latest?.record === record && latest.indexed?.entry === indexed?.entry;
+}

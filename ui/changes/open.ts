@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+import { at, textsAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { isInForce } from '../../engine/delivery/timeline.ts';
+import type { Change, ChangeDetail, Changes, Scope, Site } from '../site/index.ts';
+import { lastApprovedIn, pendingIn, runningIn } from './current.ts';
+import { WAIT_MS } from './fate.ts';
+import { latestOf, nearestOf, releaseOf, versionsOf } from './history.ts';
+import { listChanges } from './list.ts';
+import { eventsAt } from './timelines.ts';
+import { openViews, type View } from './view.ts';
+
+/** Nothing is read before the first question. Each function rejects with {AttestError} LEDGER_* */
+export function openChanges(site: Omit<Site, 'changes'>): Changes {
+  const views = openViews(site);
+
+  /** The environments of a scope in which something may wait. Checks of other Projects can name environments that this one lacks. */
+  function waitingPlaces(scope: Scope): readonly string[] {
+    const from = site.host.now().getTime() - WAIT_MS;
+    const counted = site.records.count({ scope, phase: 'check', from }, ['environment']);
+    return counted.flatMap(({ keys, pending }) => (pending > 0 && keys.environment) || []);
+  }
+
+  return {
+    list: (query) => listChanges(site.records, views, query),
+    find: async (environment, set) => (await views.of(environment)).change(set),
+    async waiting(scope) {
+      const changes: Change[] = [];
+      for (const name of waitingPlaces(scope))
+        changes.push(...(await (await views.of(name)).kept('pending', pendingIn)));
+      return changes
+        .filter(({ stage }) => stage === 'waiting')
+        .sort((a, b) => a.since.localeCompare(b.since));
+    },
+    running: async (environment) => (await views.of(environment)).kept('running', runningIn),
+    lastApproved: async (environment) =>
+      (await (await views.of(environment)).kept('last', lastApprovedIn))[0],
+    async before({ environment, set }) {
+      const view = await views.of(environment);
+      const own = (await releaseOf(view, set)) ?? (await checkOf(view, set));
+      const earlier = own && (await nearestOf(versionsOf(view, own, { side: 'older', isReleased: true })));
+      return earlier && view.change(earlier.set);
+    },
+    statementOf: async ({ environment, set }) => (await checkOf(await views.of(environment), set))?.statement,
+    detailOf: async ({ environment, set }) => detailOf(await views.of(environment), set),
+    async objectsOf({ environment, set }) {
+      const record = (await views.of(environment)).published.bySet.get(set)?.[0]?.record;
+      const bundle = record === undefined ? undefined : await site.server?.approvedSet(record);
+      if (bundle === undefined || bundle.refusal !== undefined) return undefined;
+      return new Map([...bundle.objects].map(([id, { json }]) => [id, json]));
+    },
+    refused: async (environment) => (await views.of(environment)).published.refused,
+    timelines: async (environment) => (await views.of(environment)).timelines,
+    close: async () => views.close(),
+  };
+}
+
+async function checkOf(view: View, set: string) {
+  const ref = latestOf(view, set);
+  return ref && view.check(ref);
+}
+
+async function detailOf(view: View, set: string): Promise<ChangeDetail | undefined> {
+  const check = await checkOf(view, set);
+  if (check === undefined) return undefined;
+  const { decision, outline } = check;
+  const report = await reportOf(view, set);
+  return {
+    decision,
+    objects: outline && new Map([...outline.objects].map(([id, { digest }]) => [id, digest])),
+    deletes: [...(outline?.deletes ?? [])],
+    missing: textsAt(report, 'missing'),
+    extra: textsAt(report, 'extra'),
+  };
+}
+
+/** The predicate of the latest `applied/v1` about a set in force. */
+async function reportOf({ site, environment, keys, timelines }: View, set: string): Promise<unknown> {
+  const starts = timelines.flatMap(
+    ({ timeline }) => (isInForce(timeline, set) && timeline.started.get(set)?.time) || [],
+  );
+  for (const { entry } of site.records.list({ scope: [environment], kind: 'applied', set }, { limit: 5 })
+    .records) {
+    const read = await eventsAt(site.records, entry, keys);
+    if (read === undefined || !starts.some((time) => time <= read.time)) continue;
+    const row = await site.records.row(entry);
+    return row && at(parseJson(Buffer.from(row.payload).toString('utf8')), 'predicate');
+  }
+  return undefined;
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// A stage and a way on a page.
+import { type Html, html, type Mark, mark } from '../../pages/parts/index.ts';
+import type { Change, Stage } from '../site/index.ts';
+
+/** Stages that are over have no mark, so that the eye goes to the changes that matter now. */
+const MARKS: Readonly<Record<Stage, Mark | undefined>> = {
+  denied: 'deny',
+  waiting: 'waits',
+  rejected: 'deny',
+  approved: 'waits',
+  unverified: 'error',
+  released: 'waits',
+  refused: 'deny',
+  expired: undefined,
+  applying: 'waits',
+  applied: 'allow',
+  superseded: undefined,
+  'rolled-back': 'warn',
+  revoked: 'deny',
+};
+
+const isStage = (word: string): word is Stage => Object.hasOwn(MARKS, word);
+
+/** All stages, in the order of a way. */
+export const STAGES: readonly Stage[] = Object.keys(MARKS).filter(isStage);
+
+export const stageText = (stage: Stage): string => stage.replace('-', ' ');
+
+/** A stage as a mark with its word. */
+export function stageMark(stage: Stage): Html {
+  const kind = MARKS[stage];
+  return kind === undefined
+    ? html`<span class="quiet">${stageText(stage)}</span>`
+    : mark(kind, stageText(stage));
+}
+
+/** The steps of a change in one line, such as `checked → approved 1 of 2`. It may stand inside a paragraph. */
+export const wayPart = ({ way }: Pick<Change, 'way'>): Html =>
+  html`<span class="way">${way.map(
+    ({ text }, index) =>
+      html`${index === 0 ? undefined : html` <span aria-hidden="true">→</span>&nbsp;`}<span>${text}</span>`,
+  )}</span>`;

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { ClusterTimeline, Site } from '../site/index.ts';
+import type { Check, CheckRef } from './checks.ts';
+import type { Keys } from './keys.ts';
+import type { Published } from './published.ts';
+
+/** Everything that is known about one environment at one moment. */
+export interface Reading {
+  readonly site: Omit<Site, 'changes'>;
+  readonly environment: string;
+  /** Whether the environment requires a record, so that the webhook keeps a timeline of it. */
+  readonly isProtected: boolean;
+  readonly keys: Keys;
+  readonly published: Published;
+  /** The most recently active cluster comes first. */
+  readonly timelines: readonly ClusterTimeline[];
+  /** Milliseconds of Unix time. */
+  readonly now: number;
+  check(ref: CheckRef): Promise<Check | undefined>;
+  /** The images of an admission that wrote a whole object. Undefined for a deletion or a subresource. */
+  imagesAt(entry: number): Promise<readonly string[] | undefined>;
+}

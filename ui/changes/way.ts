@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps of a change up to its release, and its approvals.
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { recordedApprovals } from '../people/index.ts';
+import type { ApprovalState, Step } from '../site/index.ts';
+import type { Check } from './checks.ts';
+
+/** The approvals that a release rests on. They stay true after they have expired. `now` adds the times and sources that it still knows. */
+export function approvalsAtRelease(decision: DecisionPredicate, now: ApprovalState): ApprovalState {
+  const recorded = recordedApprovals(decision);
+  const roles = recorded.roles.map((role) => {
+    const known = now.roles.find((one) => one.role === role.role)?.given ?? [];
+    return {
+      ...role,
+      given: role.given.map((one) => known.find(({ person }) => person === one.person) ?? one),
+    };
+  });
+  return { ...recorded, roles };
+}
+
+export function approvalSteps({ roles, rejections }: ApprovalState): readonly Step[] {
+  const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);
+  const needed = sum(roles.map(({ count }) => count));
+  const got = sum(roles.map(({ given, count }) => Math.min(given.length, count)));
+  const given = roles.flatMap((role) => role.given);
+  const time = given.flatMap((one) => one.time ?? []).sort((a, b) => Date.parse(b) - Date.parse(a))[0];
+  const by = [...new Set(given.map(({ person }) => person))].join(', ');
+  const approved: Step = {
+    step: 'approved',
+    text: `approved ${got} of ${needed}`,
+    by,
+    ...(time && { time }),
+  };
+  return [
+    ...(got === 0 ? [] : [approved]),
+    ...rejections.map(({ person, time }): Step => ({ step: 'rejected', text: 'rejected', time, by: person })),
+  ];
+}
+
+const RELEASED = {
+  policy: 'released',
+  waiver: 'released with a waiver',
+  'break-glass': 'released by break-glass',
+};
+
+export const releaseStep = ({ decision: { time, basis } }: Check): Step => ({
+  step: 'released',
+  time,
+  text: RELEASED[basis],
+});
