@@ -74,6 +74,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'approve a change, a waiver or a lock',
     load: async () => (await import('./people/approve.ts')).approve,
   },
+  reject: {
+    task: 'people',
+    summary: 'reject a change, whatever approvals it has',
+    load: async () => (await import('./people/reject.ts')).reject,
+  },
   'approvals import': {
     task: 'people',
     summary: 'import approvals from GitLab or GitHub',

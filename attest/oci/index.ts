@@ -6,7 +6,7 @@ export type { NetworkRules } from './address.ts';
 export { type Collection, openCollection } from './collection.ts';
 export { type CredentialsOf, readDockerConfigs } from './credentials.ts';
 export { type Artefact, BUNDLE_LAYER, type Layer, PULL_LIMITS, pullArtefact } from './pull.ts';
-export { type NewLayer, pushArtefact } from './push.ts';
+export { checkPush, type NewLayer, pushArtefact } from './push.ts';
 export { type OciReference, parseOciReference } from './reference.ts';
 export { resolveTag } from './resolve.ts';
 export type { RegistryAccess } from './session.ts';

@@ -91,3 +91,16 @@ export async function pushBlob(session: Session, bytes: Uint8Array, reference: O
   });
   expectStatus(stored, 201, `write a layer of ${reference.name}`);
 }
+
+const CHECK_MS = 5_000;
+
+/** Begins an upload and cancels it, to learn whether a push is allowed. @throws {AttestError} REGISTRY_… */
+export async function checkPush(reference: OciReference, access: RegistryAccess): Promise<void> {
+  const session = openSession(reference, 'pull,push', access);
+  const limits = { maxBytes: 64 * 1024, timeoutMs: CHECK_MS } as const;
+  const opened = await session.request({ method: 'POST', url: session.url('blobs/uploads/'), ...limits });
+  expectStatus(opened, 202, `write to ${reference.name}`);
+  const url = locationOf(opened.headers.location, session.url('blobs/uploads/'));
+  // A registry that cannot cancel an upload lets it expire.
+  await session.request({ method: 'DELETE', url, ...limits }).catch(() => undefined);
+}

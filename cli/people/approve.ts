@@ -1,24 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { statSync } from 'node:fs';
-import { parseFile } from '../../attest/json.ts';
-import { isAmong } from '../../engine/context/people.ts';
 import type { Signed } from '../../engine/people/index.ts';
 import { oneLine } from '../../pages/escape/log.ts';
-import { readSource } from '../../project/files/read.ts';
-import { type Args, about, type Verb } from '../args.ts';
+import { approvalDraft, SECOND_ROLES, secondDraft } from '../../project/people/drafts.ts';
+import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
-import { SEARCH_FLAGS } from '../flags/search.ts';
-import { DELETE_FLAG } from '../inputs/deletes.ts';
-import { RENDER_FLAGS, refuseIdle } from '../inputs/render_flags.ts';
-import { SCHEMA_FLAGS } from '../inputs/schema.ts';
 import type { Io } from '../io.ts';
-import { allowedBefore } from './sets/effective.ts';
-import { listedBefore, type ShownSet, setOfManifests, setOfRecord, textOfSet } from './sets/set.ts';
+import type { ShownSet } from './sets/set.ts';
+import { roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
 import {
+  draftFrame,
   endOf,
   readHolding,
-  SIGNING_FLAGS,
   type SigningContext,
   shown,
   signAndWrite,
@@ -43,48 +36,17 @@ export const approve: Verb = {
     },
     comment: { value: 'TEXT', help: 'comment that is signed with the approval' },
     expires: { value: 'TIME', help: 'when the approval ends (default 7d)' },
-    previous: {
-      value: 'SET.txt',
-      help: "listing of an earlier set, to show what is new, changed or gone (default: what the Project's ledger allowed last)",
-    },
-    state: { value: 'DIR', help: 'folder of the ledger that knows what was allowed last' },
-    ...DELETE_FLAG,
-    ...SIGNING_FLAGS,
-    ...SEARCH_FLAGS,
-    crds: SCHEMA_FLAGS.crds,
-    ...about('charts, overlays and GitOps sources', RENDER_FLAGS),
+    ...SET_FLAGS,
   },
   run,
 };
 
-const FOR_EVER = '9999-12-31T23:59:59Z';
-
 async function run(args: Args, io: Io): Promise<ExitCode> {
-  const [path, second] = args.positionals;
-  const hasMore = args.has('from') || args.has('delete');
-  if (path === undefined && !hasMore)
-    throw new UsageError('nothing is named to approve', 'countersign approve PATH… --env NAME --key FILE');
+  const file = singleFile(args, 'approve', 'countersign approve PATH… --env NAME --key FILE');
   const context = signingContext(args, io);
-  const file = second === undefined && !hasMore ? path : undefined;
-  const kind = file === undefined ? 'manifests' : kindOfFile(file);
-  // Nothing is rendered for a record or a statement.
-  if (kind !== 'manifests') refuseIdle(args, { hasChart: false, hasSource: false, namesObjects: false });
-  if (file !== undefined && kind === 'statement') return approveStatement(file, context);
-  const set =
-    file !== undefined && kind === 'record' ? setOfRecord(file, context) : await setOfManifests(context);
-  if (typeof set === 'string') {
-    io.err(`countersign: ${oneLine(set)}\n`);
-    return 1;
-  }
-  const previous = args.text('previous');
-  const before =
-    previous === undefined
-      ? await allowedBefore(
-          set.objects.map(({ id }) => id),
-          context,
-        )
-      : listedBefore(previous, set);
-  io.out(textOfSet(set, before));
+  if (file?.kind === 'statement') return approveStatement(file.path, context);
+  const set = await showSet(file?.path, context);
+  if (set === undefined) return 1;
   if (set.verdict === 'error') {
     io.err('countersign: the objects could not be evaluated, so nothing is signed\n');
     return 4;
@@ -101,62 +63,20 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 }
 
 async function sign(set: ShownSet, context: SigningContext): Promise<ExitCode> {
-  const { args, io, environment, found } = context;
-  const comment = args.text('comment');
-  const now = io.now();
-  const role = roleFor(context);
-  const from = environment.approvals?.find((rule) => rule.role === role)?.from ?? [];
-  const { file, signed } = await signAndWrite(
-    {
-      kind: 'approval',
-      subject: [{ name: 'set.txt', digest: { sha256: set.digest } }],
-      predicate: {
-        environment: environment.name,
-        role,
-        projectDigest: { sha256: found.project.digest },
-        time: now.toISOString(),
-        expires: endOf('expires', args.text('expires') ?? '7d', now),
-        ...(comment === undefined ? {} : { comment }),
-      },
-    },
-    context,
-    ({ person }) => refuseOthers(person, from, { context, what: `approve as ${JSON.stringify(role)}` }),
-  );
+  const { io, environment } = context;
+  const frame = draftFrame(context);
+  const parts = { set: set.digest, role: roleFor(context), ...optionalParts(context.args, frame.now) };
+  const { file, signed } = await signAndWrite(approvalDraft(parts, frame), context);
   io.out(`${file}: ${signed.person} approves sha256:${set.digest} for ${shown(environment.name)}\n`);
   return 0;
 }
 
-/** Refuses to sign an approval that would not count. @throws {UsageError} */
-function refuseOthers(
-  name: string,
-  from: readonly string[],
-  { context, what }: { readonly context: SigningContext; readonly what: string },
-): void {
-  const person = context.found.project.people?.find((one) => one.name === name);
-  if (person !== undefined && isAmong(person, from)) return;
-  throw new UsageError(
-    `${name} may not ${what} for ${JSON.stringify(context.environment.name)}`,
-    from.length === 0 ? 'the Project allows nobody to do this' : `these may: ${from.join(', ')}`,
-  );
-}
-
-/** The role from `--role`, or the only one that the environment requires. @throws {UsageError} */
-function roleFor({ args, environment }: SigningContext): string {
-  const roles = [...new Set((environment.approvals ?? []).map(({ role }) => role))];
-  const name = JSON.stringify(environment.name);
-  if (roles.length === 0)
-    throw new UsageError(
-      `environment ${name} requires no approvals`,
-      'set "approvals" for it in the Project',
-    );
-  const role = args.text('role') ?? (roles.length === 1 ? roles[0] : undefined);
-  if (role !== undefined && roles.includes(role)) return role;
-  throw new UsageError(
-    role === undefined
-      ? `environment ${name} requires several roles`
-      : `environment ${name} does not require role ${JSON.stringify(role)}`,
-    `choose one with --role ${roles.join(' or ')}`,
-  );
+function optionalParts(args: Args, now: Date) {
+  const end = args.text('expires');
+  return {
+    comment: args.text('comment'),
+    expires: end === undefined ? undefined : endOf('expires', end, now),
+  };
 }
 
 /** Why such an approval has no end. If an opened lock closed by itself, nobody could tell what holds afterwards. */
@@ -167,11 +87,10 @@ const ENDLESS = {
 } as const;
 /** Flags that apply only to sets of objects. */
 const IDLE = ['role', 'previous', 'state'] as const;
-const ROLES = { waiver: 'waiver', 'break-glass': 'review', 'release-lock': 'lock' } as const;
 
 /** Signs the approval that another person's statement needs from a second person. */
 async function approveStatement(path: string, context: SigningContext): Promise<ExitCode> {
-  const { args, io, environment, found } = context;
+  const { args, io } = context;
   const target = await readHolding(path, context);
   if (target.kind === 'approval' || target.kind === 'revocation')
     throw new UsageError(
@@ -190,7 +109,7 @@ async function approveStatement(path: string, context: SigningContext): Promise<
         ? `sign it too: countersign reinstate ${path}`
         : 'one signature is enough',
     );
-  const role = ROLES[target.kind];
+  const role = SECOND_ROLES[target.kind];
   const idle = [...IDLE, ...(role === 'waiver' ? [] : ['expires'])].find((flag) => args.has(flag));
   if (idle !== undefined)
     throw new UsageError(
@@ -202,29 +121,10 @@ async function approveStatement(path: string, context: SigningContext): Promise<
     io.err('note: nothing is signed without --key or --login\n');
     return 0;
   }
-  const comment = args.text('comment');
-  const end = args.text('expires');
-  const last = target.kind === 'waiver' ? target.statement.predicate.expires : FOR_EVER;
+  const frame = draftFrame(context);
   const { file, signed } = await signAndWrite(
-    {
-      kind: 'approval',
-      subject: [{ name: target.kind, digest: { sha256: target.id } }],
-      predicate: {
-        environment: environment.name,
-        role,
-        projectDigest: { sha256: found.project.digest },
-        time: io.now().toISOString(),
-        expires: end === undefined ? last : endOf('expires', end, io.now()),
-        ...(comment === undefined ? {} : { comment }),
-      },
-    },
+    secondDraft(target, optionalParts(args, frame.now), frame),
     context,
-    ({ person }) => {
-      if (person === target.person)
-        throw new UsageError(`${person} has already signed it`, 'another person must approve it');
-      if (target.kind === 'waiver')
-        refuseOthers(person, found.project.waivers?.from ?? [], { context, what: 'approve waivers' });
-    },
   );
   io.out(`${file}: ${signed.person} approves the ${target.kind} of ${target.person}\n`);
   return 0;
@@ -238,12 +138,3 @@ function textOfStatement({ kind, person, id, statement: { predicate } }: Signed)
 }
 
 const plain = (value: unknown): unknown => (typeof value === 'string' ? value : JSON.stringify(value));
-
-/** The kind of a file, recognised by the members that each kind always has. */
-export function kindOfFile(path: string): 'statement' | 'record' | 'manifests' {
-  if (!/\.json$/i.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    return 'manifests';
-  const value = Object(parseFile(readSource(path).bytes)?.value);
-  if (Object.hasOwn(value, 'payloadType') && Object.hasOwn(value, 'signatures')) return 'statement';
-  return Object.hasOwn(value, 'mediaType') && Object.hasOwn(value, 'dsseEnvelope') ? 'record' : 'manifests';
-}

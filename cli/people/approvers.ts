@@ -108,7 +108,7 @@ function dutiesOf({ found: { project }, environment, io }: SigningContext): read
           role,
           count,
           ...(imported && { forge: imported.forge }),
-          commands: [`approve PATH… --role ${role}`],
+          commands: [`approve PATH… --role ${role}`, `reject PATH… --role ${role} --reason TEXT`],
         },
         { from, uses: ['approval'] },
       ),

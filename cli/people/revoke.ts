@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import { usesOf } from '../../engine/people/index.ts';
 import { readSource } from '../../project/files/read.ts';
+import { revocationDraft } from '../../project/people/drafts.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { hintToPublish } from './orders/effect.ts';
 import { namesSet } from './orders/named.ts';
 import { revokeSet } from './orders/revoke_set.ts';
-import { readHolding, SIGNING_FLAGS, signAndWrite, signingContext, wanted } from './signing.ts';
+import { draftFrame, readHolding, SIGNING_FLAGS, signAndWrite, signingContext, wanted } from './signing.ts';
 
 export const revoke: Verb = {
   name: 'revoke',
@@ -15,7 +16,7 @@ export const revoke: Verb = {
     'Revokes a signed statement or an approved change. The revocation is signed, so that a copy of the old file cannot undo it.',
   positionals: 'STATEMENT|BUNDLE|RECORD|sha256:…',
   details:
-    'Everybody who may sign such a statement in its environment may also revoke one. For the approval of a waiver, a lock or a break-glass,\nthat is everybody with a key for these. To open a lock, use countersign unlock instead.\nBUNDLE, RECORD and sha256:… name a set of objects. Its records and approvals then no longer count, and the webhook denies it.\nThis needs a key or login that is trusted for approval, break-glass or record in the environment.',
+    'Everybody who may sign such a statement in its environment may also revoke one. For the approval of a waiver, a lock or a break-glass,\nthat is everybody with a key for these. To open a lock, use countersign unlock instead. Only its signer may revoke a rejection.\nBUNDLE, RECORD and sha256:… name a set of objects. Its records and approvals then no longer count, and the webhook denies it.\nThis needs a key or login that is trusted for approval, break-glass or record in the environment.',
   flags: { reason: { value: 'TEXT', help: 'why it is revoked' }, ...SIGNING_FLAGS },
   run,
 };
@@ -43,24 +44,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `a ${target.kind} cannot be revoked`,
       'sign a new lock instead: countersign lock, or countersign unlock',
     );
-  const { file, signed } = await signAndWrite(
-    {
-      kind: 'revocation',
-      subject: [{ name: target.kind, digest: { sha256: target.id } }],
-      predicate: {
-        environment: context.environment.name,
-        statementType: target.statement.predicateType,
-        reason: wanted(args, 'reason'),
-        time: io.now().toISOString(),
-      },
-      uses: usesOf([readSource(path)]),
-    },
-    context,
-    ({ how, person }) => {
-      if (how !== 'forge' || target.how === 'forge') return;
-      throw new UsageError(`${person} may revoke only imported approvals`, 'sign with the key of a person');
-    },
-  );
+  const draft = revocationDraft(target, wanted(args, 'reason'), draftFrame(context));
+  const { file, signed } = await signAndWrite({ ...draft, uses: usesOf([readSource(path)]) }, context);
   io.out(`${file}: ${signed.person} revokes the ${target.kind} of ${target.person}, sha256:${target.id}\n`);
   hintToPublish(file, context);
   return 0;

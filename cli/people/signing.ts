@@ -4,22 +4,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AttestError, signStatement } from '../../attest/index.ts';
-import type { KeyUse } from '../../attest/trust/index.ts';
 import { type Environment, environmentNamed } from '../../engine/context/project.ts';
-import {
-  isSigned,
-  type Predicates,
-  readSigned,
-  type Signed,
-  type StatementKind,
-  statementBytes,
-  statementId,
-} from '../../engine/people/index.ts';
+import { isSigned, readSigned, type Signed, type StatementKind } from '../../engine/people/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { oneLine } from '../../pages/escape/log.ts';
 import { readSource } from '../../project/files/read.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { write } from '../../project/ledger/state.ts';
+import { acceptSigned, type Draft, draftBytes, signedName } from '../../project/people/draft.ts';
+import type { DraftFrame } from '../../project/people/drafts.ts';
 import { gatherFor, provedFile, statementsFolder, trustOf } from '../../project/people/standing.ts';
 import type { Found } from '../../project/project.ts';
 import { findProject } from '../../project/project.ts';
@@ -94,14 +87,12 @@ export function endOf(flag: string, text: string, now: Date): string {
   );
 }
 
-/** The statement to sign. */
-export interface ToSign<K extends StatementKind> {
-  readonly kind: K;
-  readonly subject: readonly { readonly name: string; readonly digest: { readonly sha256: string } }[];
-  readonly predicate: Predicates[K];
-  /** For a revocation: which use of a key is required to revoke that statement. */
-  readonly uses?: ReadonlyMap<string, KeyUse>;
-}
+/** The Project, environment and time of a statement that is made now. */
+export const draftFrame = ({ found, environment, io }: SigningContext): DraftFrame => ({
+  project: found.project,
+  environment,
+  now: io.now(),
+});
 
 /** A signed statement and its file. */
 export interface Written {
@@ -117,32 +108,19 @@ export interface Written {
  * @throws {EngineError} RECORD_SHAPE | RECORD_TOO_LARGE
  */
 export async function signAndWrite<K extends StatementKind>(
-  { kind, subject, predicate, uses }: ToSign<K>,
+  draft: Draft<K>,
   { found, args, io }: SigningContext,
   mayStand?: (signed: Signed) => void,
 ): Promise<Written> {
-  const bytes = statementBytes(kind, subject, predicate);
+  const bytes = draftBytes(draft);
   const named = args.text('out');
   // Checked before anybody is asked for a password or a login.
-  if (named === undefined) fileFor(kind, found);
+  if (named === undefined) fileFor(draft.kind, found);
   else refuseExisting(named);
   const text = args.has('login') ? await logIn(bytes, { found, args, io }) : await signByKey(bytes, args, io);
-  // The name comes from the signed bytes, because two people may sign the same words at the same moment.
-  const file = named ?? fileFor(`${kind}-${statementId(Buffer.from(text)).slice(0, 12)}`, found);
+  const file = named ?? fileFor(signedName(draft.kind, text), found);
   refuseExisting(file);
-  const signed = readSigned(
-    await provedFile({ name: file, bytes: Buffer.from(text), isOwn: true }, found.project, io.now()),
-    {
-      trust: trustOf(found.project),
-      people: found.project.people ?? [],
-      at: io.now(),
-      ...(uses === undefined ? {} : { uses }),
-    },
-  );
-  if (!isSigned(signed))
-    throw new AttestError('KEY_MISMATCH', `this ${kind} would not count: ${signed.reason}`, {
-      hint: 'list the key under trust.keys in the Project with this use and environment, and under its person in people',
-    });
+  const signed = await acceptSigned(draft, { name: file, text }, { project: found.project, now: io.now() });
   mayStand?.(signed);
   write(file, text, 0o644);
   return { file, signed };
@@ -164,7 +142,7 @@ function refuseExisting(file: string): void {
 
 function fileFor(name: string, found: Found): string {
   const folder = statementsFolder(found);
-  if (folder !== undefined) return join(folder, `${name}.json`);
+  if (folder !== undefined) return join(folder, name);
   throw new UsageError(
     'the Project names no folder of statements',
     'choose a file with --out FILE, or set statements: {directory: signed} in the Project',

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import { isWaivable, lengthFault, scopeDigest, tooLongFor } from '../../engine/people/index.ts';
+import { tooLongFor } from '../../engine/people/index.ts';
 import { oneLine } from '../../pages/escape/log.ts';
+import { waiverDraft } from '../../project/people/drafts.ts';
+import { madeFrom } from '../../project/people/made.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
-import { endOf, SIGNING_FLAGS, shown, signAndWrite, signingContext, wanted } from './signing.ts';
+import { draftFrame, endOf, SIGNING_FLAGS, shown, signAndWrite, signingContext, wanted } from './signing.ts';
 
 export const waive: Verb = {
   name: 'waive',
@@ -36,24 +38,18 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       'countersign waive RULE --object ID --reason TEXT --ticket ID --expires 14d --env NAME --key FILE',
     );
   const context = signingContext(args, io);
-  const now = io.now();
-  const predicate = {
-    environment: context.environment.name,
+  const frame = draftFrame(context);
+  const parts = {
     rule,
     object: objectOf(args),
     reason: wanted(args, 'reason'),
     ticket: wanted(args, 'ticket'),
-    notBefore: now.toISOString(),
-    expires: endOf('expires', wanted(args, 'expires'), now),
+    expires: endOf('expires', wanted(args, 'expires'), frame.now),
   };
-  if (!isWaivable(rule))
-    throw new UsageError(`rule ${JSON.stringify(rule)} cannot be waived`, 'fix what the rule found');
-  // The severity is known only when there is a finding. So this refuses only waivers that could never count.
-  const longestDays = context.found.project.waivers?.longestDays ?? {};
-  const fault = lengthFault(predicate, 'low', longestDays);
-  if (fault !== undefined) throw new UsageError(fault, 'choose an earlier end with --expires');
-  const subject = [{ name: 'waiver.txt', digest: { sha256: scopeDigest(predicate) } }];
-  const { file, signed } = await signAndWrite({ kind: 'waiver', subject, predicate }, context);
+  const draft = waiverDraft(parts, frame);
+  const { predicate } = draft;
+  const longestDays = frame.project.waivers?.longestDays ?? {};
+  const { file, signed } = await signAndWrite(draft, context);
   io.out(
     [
       `${file}: ${signed.person} requests an exception from ${shown(rule)}`,
@@ -79,23 +75,6 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `note: Kubernetes creates other objects from this one, and the webhook checks each of them\nhint: if the rule applies to them too, also waive it for ${made.join(' and ')}\n`,
     );
   return 0;
-}
-
-/** The kinds of objects that Kubernetes creates from the templates of each kind. */
-const MADE: Readonly<Record<string, readonly string[]>> = {
-  'apps/Deployment': ['apps/ReplicaSet', '/Pod'],
-  'apps/ReplicaSet': ['/Pod'],
-  'apps/DaemonSet': ['/Pod'],
-  'apps/StatefulSet': ['/Pod'],
-  'batch/CronJob': ['batch/Job', '/Pod'],
-  'batch/Job': ['/Pod'],
-  '/ReplicationController': ['/Pod'],
-};
-
-/** The ids of objects that Kubernetes creates from an object. Their names are not known before, so `*` stands for them. */
-function madeFrom(object: string): readonly string[] {
-  const [group = '', kind = '', namespace = ''] = object.split('/');
-  return (MADE[`${group}/${kind}`] ?? []).map((one) => `${one}/${namespace}/*`);
 }
 
 const OBJECT = /^[^/*\s]*\/[^/*\s]+\/[^/*\s]*\/(?:[^/*]+|\*)$/;

@@ -84,6 +84,7 @@ async function changeRefusal(files: ChangeFiles, verifying: Verifying): Promise<
 }
 
 function lateRefusal({ startRefusal, startBy = '' }: ApprovedSet, now: Date): Refusal | undefined {
+  if (startRefusal?.rule !== undefined) return startRefusal;
   const isLate = Date.parse(startBy) < now.getTime();
   const message = startRefusal?.message ?? (isLate ? `it had to be applied by ${startBy}` : undefined);
   const remedy = 'approve and check the change again; if clusters already run it, add --earlier';

@@ -3,7 +3,16 @@
 // record rests on.
 // The record names each statement by its digest, and the ledger holds the record. So no statement can have been made afterwards.
 
-import { type Approval, covers, exclusionsOf, type Gathered, type Standing, WORDS } from '../people/index.ts';
+import {
+  type Approval,
+  covers,
+  exclusionsOf,
+  type Gathered,
+  rejectedText,
+  rejectionsOfSet,
+  type Standing,
+  WORDS,
+} from '../people/index.ts';
 import type { DecisionPredicate, RecordedFinding } from '../record/predicate.ts';
 import type { Check } from '../record/prove.ts';
 
@@ -18,6 +27,7 @@ export function peopleChecks(decided: DecisionPredicate, gathered: Gathered): re
   const isBroken = decided.basis === 'break-glass' && glasses.some(({ holds }) => holds);
   return [
     ...approvalChecks(decided, gathered, isBroken),
+    ...rejectionChecks(decided, gathered.standing),
     ...waiverChecks(decided, gathered),
     ...glasses,
     ...(unverified.length === 0
@@ -99,6 +109,20 @@ function approvalChecks(
       detail: [...roles.map(({ text }) => text), ...faults].join('; '),
     },
   ];
+}
+
+/** A rejection contradicts only the allow of a check. */
+function rejectionChecks(
+  { verdict, phase, set }: DecisionPredicate,
+  { approvals }: Standing,
+): readonly Check[] {
+  const rejections = rejectionsOfSet(approvals, set.digest.sha256);
+  if (rejections.length === 0 || phase !== 'check') return [];
+  const detail = rejections
+    .slice(0, MOST)
+    .map((one) => rejectedText(one, 'the set'))
+    .join('; ');
+  return [{ name: 'rejections', holds: verdict !== 'allow', detail }];
 }
 
 const becauseOf = (notes: readonly string[]): string =>

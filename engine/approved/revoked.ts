@@ -1,7 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out whether a record was taken back: by people, or by a later record of the check that made it.
 import type { Trust } from '../../attest/trust/index.ts';
-import { type Gathered, revocationOf, revokedSets, type Signed } from '../people/index.ts';
+import {
+  type Gathered,
+  REJECTED_RULE,
+  type Rejection,
+  rejectedText,
+  rejectionRemedy,
+  rejectionsOfSet,
+  revocationOf,
+  revokedSets,
+  type Signed,
+} from '../people/index.ts';
 import { revocationsOf } from '../people/signed.ts';
 import type { DecisionPredicate } from '../record/predicate.ts';
 import { CHECK_AGAIN, claimedRecord, isRefusal, provedDecision } from './record.ts';
@@ -11,6 +21,8 @@ import type { Refusal } from './set.ts';
 export interface Known extends Pick<Gathered, 'signed'> {
   /** Messages about files in the Project's folder that do not verify. Each of them may be a revocation. */
   readonly unverified: readonly string[];
+  /** The rejections in force. */
+  readonly rejections: readonly Rejection[];
   /** The revoking records, by the digest of the record that they revoke. */
   readonly undelivered: ReadonlyMap<string, Refusal>;
 }
@@ -40,6 +52,12 @@ export const recordRevoked = (
 ): Refusal | undefined =>
   known.undelivered.get(digest) ??
   revocationOf(revokedSets(known.signed), { record: digest, set: set.digest.sha256, time });
+
+/** Why a set may not start, if somebody has rejected it. */
+export function setRejected({ set }: DecisionPredicate, known: Known): Refusal | undefined {
+  const [first] = rejectionsOfSet(known, set.digest.sha256);
+  return first && { rule: REJECTED_RULE, message: rejectedText(first, 'it'), remedy: rejectionRemedy(first) };
+}
 
 /** The revoked statements among those that a record rests on. */
 export function revokedAmong(behind: readonly Signed[], known: Known): readonly Signed[] {

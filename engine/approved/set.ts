@@ -7,6 +7,8 @@ export type Step = 'candidates' | 'record' | 'content' | 'secret' | 'images' | '
 export interface Refusal {
   readonly message: string;
   readonly remedy?: string;
+  /** The rule of the denial, if it is not `delivery.record`. Only a rejection has one. */
+  readonly rule?: string;
 }
 
 /** An object of a change bundle. Its digest has been compared with the listing. */
@@ -44,7 +46,7 @@ export interface ApprovedSet {
   readonly statement?: Uint8Array;
   /** Set if the record never counts here: signature, ledger, verdict, scope, or objects that do not match. Nothing else in the set is proved then. */
   readonly refusal?: Refusal;
-  /** Set if the set may not be applied for the first time: another Project or other policies, missing approvals, an ended key. */
+  /** Set if the set may not be applied for the first time: a rejection, another Project or other policies, missing approvals, an ended key. */
   readonly startRefusal?: Refusal;
   /** Set if somebody has revoked the record, or an approval, waiver or break-glass that it needs. */
   readonly revoked?: Refusal;

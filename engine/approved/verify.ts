@@ -10,7 +10,7 @@ import { type BackingFrame, backingOf, hasEndedKeys } from './backing.ts';
 import type { ChangeContent } from './files.ts';
 import { inForceRefusal } from './in_force.ts';
 import { CHECK_AGAIN, type ClaimedRecord, isRefusal, namespaceOf, provedDecision } from './record.ts';
-import { recordRevoked } from './revoked.ts';
+import { recordRevoked, setRejected } from './revoked.ts';
 import type { ApprovedSet, Refusal } from './set.ts';
 
 /** A change bundle with what its record says about itself. */
@@ -68,7 +68,8 @@ export function approvedSet(
 ): ApprovedSet {
   const { id, time, scope, change } = decided;
   const backing = backingOf(decided, frame);
-  const startRefusal = startRefusalOf(content, decided, frame) ?? backing.startRefusal;
+  const startRefusal =
+    setRejected(decided, frame.known) ?? startRefusalOf(content, decided, frame) ?? backing.startRefusal;
   const revoked = recordRevoked(decided, claimed.digest, frame.known) ?? backing.revoked;
   // The signer of a record must not be able to make an approval last longer than its approver wanted.
   const startBy = Math.min(Date.parse(decided.startBy ?? '') || Date.parse(time), backing.endsAt);

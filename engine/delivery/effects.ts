@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The events that follow from an allowed request, and those that follow from new bundles and signed orders.
 import type { ApprovedSet } from '../approved/set.ts';
+import { REJECTED_RULE } from '../people/rejection.ts';
 import { type DeliveryEvent, GONE } from './events.ts';
 import type { Delivery } from './outcome.ts';
 import { ADOPTED, type Situation } from './situation.ts';
@@ -96,6 +97,7 @@ function reinstatement(
     orders.some(({ sets }) => sets.includes(set.digest)) &&
     !timeline.started.has(set.digest) &&
     faultOf(set, situation) === undefined &&
+    set.startRefusal?.rule !== REJECTED_RULE &&
     successorOf(set, situation) === undefined;
   const set = catalogue.sets.findLast(isDue);
   if (set === undefined) return undefined;

@@ -41,11 +41,13 @@ export const approvedBy = ({ digest, approvers }: ApprovedSet): DeliveryFinding 
   );
 
 /** The denial for a record that does not count. */
-export const recordDenied = (set: ApprovedSet, { message, remedy }: Refusal): DeliveryFinding =>
-  denied('record', {
+export const recordDenied = (set: ApprovedSet, { message, remedy, rule }: Refusal): DeliveryFinding => ({
+  ...denied('record', {
     message: `the record of set ${short(set.digest)} does not count: ${message}`,
     ...(remedy === undefined ? {} : { remedy }),
-  });
+  }),
+  ...(rule === undefined ? {} : { rule }),
+});
 
 /** The warning that makes a rollback visible to the person who causes it. */
 export const rollbackWarning = (set: ApprovedSet, from: string): DeliveryFinding => ({

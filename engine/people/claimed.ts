@@ -111,3 +111,21 @@ export function claimedBy(bytes: Uint8Array): Claimed | undefined {
   const [about]: readonly unknown[] = [at(statement, 'subject')].flat();
   return { kind, environment, payload, predicate, subject: at(about, 'digest', 'sha256') };
 }
+
+/** The longest time from making a statement to the login that signs it, with room for clocks that differ. */
+const SIGNING_MS = 16 * 60_000;
+
+/**
+ * The time at which a file is verified. A look back (`knownUntil`) also meets revocations and rejections that were signed after `now`.
+ * Their login or key did not exist yet, so at `now` they would not verify, and would deny every older record.
+ */
+export function verifiedAt(
+  { bytes }: { readonly bytes: Uint8Array },
+  now: Date,
+  knownUntil: Date | undefined,
+): Date {
+  const claimed = knownUntil === undefined ? undefined : claimedBy(bytes);
+  if (claimed === undefined || !TAKING_BACK.has(claimed.kind)) return now;
+  const signedBy = Date.parse(String(at(claimed.predicate, 'time'))) + SIGNING_MS;
+  return signedBy > now.getTime() ? new Date(signedBy) : now;
+}

@@ -5,7 +5,7 @@ import { type BreakGlassRule, isAmong, type Person, type WaiverRule } from '../c
 import type { Environment, Project } from '../context/project.ts';
 import type { Approval } from './approval.ts';
 import { type BreakGlass, environmentDigest } from './break_glass.ts';
-import { usesOf } from './claimed.ts';
+import { usesOf, verifiedAt } from './claimed.ts';
 import { authorsOf, type Imported, isAccepted } from './imported.ts';
 import { type ReleaseLock, weakens } from './lock.ts';
 import { type Rejection, roleFault } from './rejection.ts';
@@ -51,7 +51,7 @@ export function gather(files: readonly StatementFile[], frame: GatherFrame): Gat
   const known = new Map<string, Signed>();
   const uses = usesOf(files);
   for (const file of files) {
-    const read = readSigned(file, { trust, people, at, uses });
+    const read = readSigned(file, { trust, people, at: verifiedAt(file, at, frame.knownUntil), uses });
     if (isSigned(read)) {
       if (read.statement.predicate.environment === environment.name)
         known.set(`${read.id} ${read.person}`, read);

@@ -16,7 +16,7 @@ export {
   WORDS,
 } from './approval.ts';
 export { brokenGlass, environmentDigest } from './break_glass.ts';
-export { OPERATING_USES, usesOf } from './claimed.ts';
+export { OPERATING_USES, usesOf, verifiedAt } from './claimed.ts';
 export { type Gathered, gather } from './gather.ts';
 export { authorsOf, type Imported, sourceOf } from './imported.ts';
 export { imageName, type LockEntry, lockFindings, type ReleaseLock } from './lock.ts';

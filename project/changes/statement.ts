@@ -7,7 +7,13 @@ import { claimedRecord } from '../../engine/approved/index.ts';
 import { undeliveredIn } from '../../engine/approved/revoked.ts';
 import type { Project } from '../../engine/context/project.ts';
 import { type Claimed, claimedBy } from '../../engine/people/claimed.ts';
-import { isSigned, readSigned, type Signed, type StatementFile } from '../../engine/people/index.ts';
+import {
+  isSigned,
+  readSigned,
+  roleFault,
+  type Signed,
+  type StatementFile,
+} from '../../engine/people/index.ts';
 import { provedFile, trustOf } from '../people/standing.ts';
 
 export const UNKNOWN_STATEMENT = 'it is not a statement of a known kind and version';
@@ -39,5 +45,11 @@ export async function signerOf(
     people: project.people ?? [],
     at: now,
   });
-  return isSigned(signed) ? { person: signed.person, how: signed.how } : signed.reason;
+  if (!isSigned(signed)) return signed.reason;
+  const { person, how } = signed;
+  if (signed.kind !== 'rejection') return { person, how };
+  // A server keeps a rejection for ever, so it must never accept one from a person outside the role.
+  const { role, environment: name } = signed.statement.predicate;
+  const rules = project.environments.find((one) => one.name === name) ?? {};
+  return roleFault({ person, role }, rules, project.people ?? []) ?? { person, how };
 }

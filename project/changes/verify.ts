@@ -15,7 +15,7 @@ import { type Known, undeliveredIn } from '../../engine/approved/revoked.ts';
 import { approvedSet, type ClaimedChange, environmentOf, refusedSet } from '../../engine/approved/verify.ts';
 import type { Environment, Project } from '../../engine/context/project.ts';
 import type { PolicyReference } from '../../engine/decide/decision.ts';
-import { gather, type StatementFile } from '../../engine/people/index.ts';
+import { gather, type StatementFile, verifiedAt } from '../../engine/people/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { type Found, provedFile, trustOf } from '../people/standing.ts';
 
@@ -118,7 +118,9 @@ async function readKnown(
   trust: Trust,
   { statements, found: { project }, now, knownUntil }: ChangeQuestion,
 ): Promise<Known> {
-  const proved = await Promise.all(statements.map((file) => provedFile(file, project, now)));
+  const proved = await Promise.all(
+    statements.map((file) => provedFile(file, project, verifiedAt(file, now, knownUntil))),
+  );
   const { signed, standing } = gather(proved, {
     project,
     environment,
@@ -127,5 +129,10 @@ async function readKnown(
     ...(knownUntil && { knownUntil }),
   });
   const undelivered = undeliveredIn(statements, { trust, environment: environment.name });
-  return { signed, undelivered, unverified: standing.unverified };
+  return {
+    signed,
+    undelivered,
+    rejections: standing.approvals?.rejections ?? [],
+    unverified: standing.unverified,
+  };
 }

@@ -18,6 +18,7 @@ import {
   gather,
   type Standing,
   type StatementFile,
+  verifiedAt,
 } from '../../engine/people/index.ts';
 import { readSource } from '../files/read.ts';
 import { statementFiles } from './statements.ts';
@@ -53,7 +54,9 @@ export async function gatherFor(request: StandingRequest): Promise<Gathered> {
       .filter((folder) => resolve(folder) !== resolve(own ?? ''))
       .flatMap((folder) => statementFiles(folder, false)),
   ];
-  const proved = await Promise.all(files.map((file) => provedFile(file, project, now)));
+  const proved = await Promise.all(
+    files.map((file) => provedFile(file, project, verifiedAt(file, now, knownUntil))),
+  );
   const known = knownUntil === undefined ? {} : { knownUntil };
   return gather(proved, { project, environment, trust: trustOf(project), at: now, ...known });
 }

@@ -284,6 +284,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   waive: 'object reason ticket expires env key project out',
   waivers: 'env project approvals format',
   approve: 'delete role comment expires previous env key project state out exclude explain-files crds',
+  reject: 'delete role reason previous env key project state out exclude explain-files crds',
   'approvals import': 'run token commit role expires env key project into',
   revoke: 'reason env key project out',
   'break-glass': 'incident for reason env key project out',
@@ -343,7 +344,7 @@ describe('every flag', () => {
       flag.needs !== undefined ||
       flag.excludes !== undefined ||
       OF_LANGUAGE.includes(name) ||
-      (['check', 'render', 'approve'].includes(verb) && OF_RENDERING.includes(name)) ||
+      (['check', 'render', 'approve', 'reject'].includes(verb) && OF_RENDERING.includes(name)) ||
       (ALWAYS[verb] ?? '').split(' ').includes(name) ||
       CASES.some(([ofVerb, ofFlag]) => ofVerb === verb && ofFlag === name) ||
       (LOADING.some(([ofVerb]) => ofVerb === verb) && ABOUT_BUNDLES.some(([ofFlag]) => ofFlag === name));

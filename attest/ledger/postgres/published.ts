@@ -10,6 +10,8 @@ export interface PublishedFiles {
   /** The bytes. Undefined if the file is missing or has more than `maxBytes`. */
   get(name: string, maxBytes: number): Promise<Uint8Array | undefined>;
   put(name: string, bytes: Uint8Array): Promise<void>;
+  /** Whether the user has the rights for `put`, and the database accepts writes. */
+  mayPut(): Promise<boolean>;
   close(): Promise<void>;
 }
 
@@ -23,6 +25,10 @@ const GET = 'SELECT bytes FROM countersign.published WHERE name = $1 AND length(
 const PUT = `
   INSERT INTO countersign.published AS kept (name, bytes) VALUES ($1, $2)
   ON CONFLICT (name) DO UPDATE SET bytes = excluded.bytes WHERE kept.bytes <> excluded.bytes`;
+const MAY_PUT = `
+  SELECT current_setting('transaction_read_only') = 'off' AND coalesce(
+    has_table_privilege(to_regclass('countersign.published'), 'INSERT') AND has_table_privilege(to_regclass('countersign.published'), 'UPDATE'),
+    has_database_privilege(current_database(), 'CREATE')) AS may`;
 
 /** Opens the files without connecting yet. Only `put` creates the table, so a reader needs no right but SELECT. */
 export function openPublished(url: string): PublishedFiles {
@@ -43,6 +49,7 @@ export function openPublished(url: string): PublishedFiles {
       if (!(await isThere())) await (await opened()).transact((inOne) => inOne({ text: SCHEMA }));
       await ask(PUT, name, Buffer.from(bytes));
     },
+    mayPut: async () => (await ask(MAY_PUT))[0]?.['may'] === true,
     close: async () => (await opening?.catch(() => undefined))?.close(),
   };
 }

@@ -10,8 +10,8 @@ import type { Args, Verb } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { PASSWORD_FLAG } from '../../flags/signing.ts';
 import type { Io } from '../../io.ts';
-import { kindOfFile } from '../approve.ts';
 import { type ShownSet, setOfManifests, setOfRecord } from '../sets/set.ts';
+import { kindOfFile } from '../sets/shown.ts';
 import {
   endOf,
   SIGNING_FLAGS,

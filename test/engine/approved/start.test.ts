@@ -2,6 +2,7 @@
 // A record that holds in itself may still be unable to start, or be revoked. Only a revocation ends a set that is in force.
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { ApprovedSet, ChangeFiles } from '../../../engine/approved/index.ts';
+import { recordDenied } from '../../../engine/delivery/findings.ts';
 import type { JsonValue } from '../../../engine/manifest/index.ts';
 import { environmentDigest, type StatementKind, scopeDigest, typeOf } from '../../../engine/people/index.ts';
 import {
@@ -258,6 +259,29 @@ describe('time', () => {
     expect(await faultsOf(good.files, withKey('carol', { revokedAt: iso(1) }))).toEqual({
       start: expect.stringContaining(`key "carol" was revoked at ${iso(1)}`),
     });
+  });
+});
+
+describe('a rejected set', () => {
+  const predicate = { environment: 'production', role: 'security', reason: 'too risky', time: iso(1) };
+  const rejection = () => signedBy('bob', 'rejection', { digest: good.setDigest }, predicate);
+
+  it('may not start, and is not revoked where it already runs', async () => {
+    const set = await shop.verify(good.files, knowing(await rejection()));
+    expect(faultsIn(set)).toEqual({ start: `bob rejected it as "security" at ${iso(1)}: "too risky"` });
+    expect(set?.startRefusal && recordDenied(set, set.startRefusal).rule).toBe('approval.rejected');
+  });
+
+  it('may start after the signer has revoked the rejection', async () => {
+    const no = await rejection();
+    const about = {
+      environment: 'production',
+      statementType: typeOf('rejection'),
+      reason: 'fine',
+      time: iso(1),
+    };
+    const lifted = await signedBy('bob', 'revocation', { digest: no.id }, about);
+    expect(await faultsOf(good.files, knowing(no, lifted))).toEqual({});
   });
 });
 

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+import { oneLine } from '../../pages/escape/log.ts';
+import { rejectionDraft } from '../../project/people/drafts.ts';
+import type { Args, Verb } from '../args.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { hintToPublish } from './orders/effect.ts';
+import { roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
+import { draftFrame, shown, signAndWrite, signingContext, wanted } from './signing.ts';
+
+export const reject: Verb = {
+  name: 'reject',
+  summary: 'Shows a change, and signs the rejection of exactly these objects for one environment.',
+  positionals: 'PATH…|RECORD',
+  first: ['reason', 'env', 'key', 'login', 'role', 'namespace', 'previous'],
+  details: [
+    'PATH and RECORD are the same as for approve. Everybody who has the role may reject. The objects are then denied, whatever approvals they have.',
+    'A rejection does not expire: only its signer can lift it, with countersign revoke. Without --key or --login nothing is signed.',
+    'Exit code: 0 signed, or shown; 1 the record does not hold.',
+  ].join('\n'),
+  flags: {
+    reason: { value: 'TEXT', help: 'why the change is rejected; each denial quotes it (required)' },
+    role: {
+      value: 'ROLE',
+      help: 'role in which you reject (default: the only role that the environment requires)',
+    },
+    ...SET_FLAGS,
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const file = singleFile(args, 'reject', 'countersign reject PATH… --reason TEXT --env NAME --key FILE');
+  const context = signingContext(args, io);
+  const [reason, role] = [wanted(args, 'reason'), roleFor(context)];
+  if (file?.kind === 'statement')
+    throw new UsageError(
+      `${JSON.stringify(file.path)} is a signed statement, and only a set of objects can be rejected`,
+      'to end a statement, use countersign revoke',
+    );
+  const set = await showSet(file?.path, context);
+  if (set === undefined) return 1;
+  if (!args.has('key') && !args.has('login')) {
+    io.err('note: nothing is signed without --key or --login\n');
+    return 0;
+  }
+  const draft = rejectionDraft({ set: set.digest, role, reason }, draftFrame(context));
+  const written = await signAndWrite(draft, context);
+  io.out(
+    `${oneLine(written.file)}: ${written.signed.person} rejects sha256:${set.digest} for ${shown(context.environment.name)}\n`,
+  );
+  hintToPublish(written.file, context);
+  return 0;
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps that approve and reject share: they find the set that the arguments name, show it, and choose the role.
+import { statSync } from 'node:fs';
+import { parseFile } from '../../../attest/json.ts';
+import { oneLine } from '../../../pages/escape/log.ts';
+import { readSource } from '../../../project/files/read.ts';
+import { type Args, about, type Flags } from '../../args.ts';
+import { UsageError } from '../../exit.ts';
+import { SEARCH_FLAGS } from '../../flags/search.ts';
+import { DELETE_FLAG } from '../../inputs/deletes.ts';
+import { RENDER_FLAGS, refuseIdle } from '../../inputs/render_flags.ts';
+import { SCHEMA_FLAGS } from '../../inputs/schema.ts';
+import { SIGNING_FLAGS, type SigningContext } from '../signing.ts';
+import { allowedBefore } from './effective.ts';
+import { listedBefore, type ShownSet, setOfManifests, setOfRecord, textOfSet } from './set.ts';
+
+/** Flags that name a set, compare it and sign for it. */
+export const SET_FLAGS: Flags = {
+  previous: {
+    value: 'SET.txt',
+    help: "listing of an earlier set, to show what is new, changed or gone (default: what the Project's ledger allowed last)",
+  },
+  state: { value: 'DIR', help: 'folder of the ledger that knows what was allowed last' },
+  ...DELETE_FLAG,
+  ...SIGNING_FLAGS,
+  ...SEARCH_FLAGS,
+  crds: SCHEMA_FLAGS.crds,
+  ...about('charts, overlays and GitOps sources', RENDER_FLAGS),
+};
+
+/** The record or statement that the arguments name. Undefined if they name manifests. @throws {UsageError} */
+export function singleFile(
+  args: Args,
+  verb: string,
+  usage: string,
+): { readonly path: string; readonly kind: 'statement' | 'record' } | undefined {
+  const [path, second] = args.positionals;
+  const hasMore = args.has('from') || args.has('delete');
+  if (path === undefined && !hasMore) throw new UsageError(`nothing is named to ${verb}`, usage);
+  if (path === undefined || second !== undefined || hasMore) return undefined;
+  const kind = kindOfFile(path);
+  if (kind === 'manifests') return undefined;
+  // Nothing is rendered for a record or a statement.
+  refuseIdle(args, { hasChart: false, hasSource: false, namesObjects: false });
+  return { path, kind };
+}
+
+/** Prints the set of a record, or else of the manifests in the arguments. Undefined if the record does not hold. */
+export async function showSet(
+  record: string | undefined,
+  context: SigningContext,
+): Promise<ShownSet | undefined> {
+  const { args, io } = context;
+  const set = record === undefined ? await setOfManifests(context) : setOfRecord(record, context);
+  if (typeof set === 'string') {
+    io.err(`countersign: ${oneLine(set)}\n`);
+    return undefined;
+  }
+  const previous = args.text('previous');
+  const ids = set.objects.map(({ id }) => id);
+  io.out(
+    textOfSet(set, previous === undefined ? await allowedBefore(ids, context) : listedBefore(previous, set)),
+  );
+  return set;
+}
+
+/** The role from `--role`, or the only one that the environment requires. @throws {UsageError} */
+export function roleFor({ args, environment }: SigningContext): string {
+  const roles = [...new Set((environment.approvals ?? []).map(({ role }) => role))];
+  const name = JSON.stringify(environment.name);
+  if (roles.length === 0)
+    throw new UsageError(
+      `environment ${name} requires no approvals`,
+      'set "approvals" for it in the Project',
+    );
+  const role = args.text('role') ?? (roles.length === 1 ? roles[0] : undefined);
+  if (role !== undefined && roles.includes(role)) return role;
+  throw new UsageError(
+    role === undefined
+      ? `environment ${name} requires several roles`
+      : `environment ${name} does not require role ${JSON.stringify(role)}`,
+    `choose one with --role ${roles.join(' or ')}`,
+  );
+}
+
+/** The kind of a file, recognised by the members that each kind always has. */
+export function kindOfFile(path: string): 'statement' | 'record' | 'manifests' {
+  if (!/\.json$/i.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    return 'manifests';
+  const value = Object(parseFile(readSource(path).bytes)?.value);
+  if (Object.hasOwn(value, 'payloadType') && Object.hasOwn(value, 'signatures')) return 'statement';
+  return Object.hasOwn(value, 'mediaType') && Object.hasOwn(value, 'dsseEnvelope') ? 'record' : 'manifests';
+}

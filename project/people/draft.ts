@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+// A statement before it is signed, and the check of the signed file. The command line and the pages both sign through this.
+import { AttestError } from '../../attest/error.ts';
+import type { KeyUse } from '../../attest/trust/index.ts';
+import type { Project } from '../../engine/context/project.ts';
+import {
+  isSigned,
+  type Predicates,
+  readSigned,
+  type Signed,
+  type StatementKind,
+  statementBytes,
+  statementId,
+} from '../../engine/people/index.ts';
+import { provedFile, trustOf } from './standing.ts';
+
+/** The statement to sign. */
+export interface Draft<K extends StatementKind = StatementKind> {
+  readonly kind: K;
+  readonly subject: readonly { readonly name: string; readonly digest: { readonly sha256: string } }[];
+  readonly predicate: Predicates[K];
+  /** For a revocation: which use of a key is required to revoke that statement. */
+  readonly uses?: ReadonlyMap<string, KeyUse>;
+  /** Refuses a signer whose statement would not count. @throws {UsageError} */
+  readonly checkSigner?: (signer: Pick<Signed, 'person' | 'how'>) => void;
+}
+
+/** The bytes to sign. @throws {EngineError} RECORD_SHAPE | RECORD_TOO_LARGE */
+export const draftBytes = <K extends StatementKind>({ kind, subject, predicate }: Draft<K>): Uint8Array =>
+  statementBytes(kind, subject, predicate);
+
+/** The name of a signed file. It comes from the signed text, because two people may sign the same words at the same moment. */
+export const signedName = (kind: StatementKind, text: string): string =>
+  `${kind}-${statementId(Buffer.from(text)).slice(0, 12)}.json`;
+
+/**
+ * Verifies a signed draft as `check` will.
+ * @throws {AttestError} KEY_MISMATCH if the Project does not accept the signature | TOKEN_KEYS
+ * @throws {UsageError} if the statement of this signer would not count
+ */
+export async function acceptSigned<K extends StatementKind>(
+  { kind, uses, checkSigner }: Draft<K>,
+  { name, text }: { readonly name: string; readonly text: string },
+  { project, now }: { readonly project: Project; readonly now: Date },
+): Promise<Signed> {
+  const file = await provedFile({ name, bytes: Buffer.from(text), isOwn: true }, project, now);
+  const signed = readSigned(file, {
+    trust: trustOf(project),
+    people: project.people ?? [],
+    at: now,
+    ...(uses && { uses }),
+  });
+  if (!isSigned(signed))
+    throw new AttestError('KEY_MISMATCH', `this ${kind} would not count: ${signed.reason}`, {
+      hint: 'list the key under trust.keys in the Project with this use and environment, and under its person in people',
+    });
+  checkSigner?.(signed);
+  return signed;
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes approvals, rejections, waivers and revocations, each with the conditions for its signer.
+import { isAmong } from '../../engine/context/people.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
+import type { Severity } from '../../engine/index.ts';
+import {
+  isWaivable,
+  lengthFault,
+  type Predicates,
+  type Signed,
+  type SignedOf,
+  scopeDigest,
+} from '../../engine/people/index.ts';
+import { UsageError } from '../usage.ts';
+import type { Draft } from './draft.ts';
+
+/** The Project, environment and time that a statement is made for. */
+export interface DraftFrame {
+  readonly project: Project;
+  readonly environment: Environment;
+  readonly now: Date;
+}
+
+/** How long the approval of a set lasts unless its signer says otherwise. */
+export const APPROVAL_DAYS = 7;
+const FOR_EVER = '9999-12-31T23:59:59Z';
+
+/** The optional parts of an approval. */
+interface Approving {
+  readonly expires?: string | undefined;
+  readonly comment?: string | undefined;
+}
+
+function onlyFrom(from: readonly string[], what: string, { project, environment }: DraftFrame) {
+  return ({ person: name }: Pick<Signed, 'person'>): void => {
+    if (project.people?.some((person) => person.name === name && isAmong(person, from))) return;
+    throw new UsageError(
+      `${name} may not ${what} for ${JSON.stringify(environment.name)}`,
+      from.length === 0 ? 'the Project allows nobody to do this' : `these may: ${from.join(', ')}`,
+    );
+  };
+}
+
+function onlyRole(role: string, verb: string, frame: DraftFrame) {
+  const from = frame.environment.approvals?.find((rule) => rule.role === role)?.from ?? [];
+  return onlyFrom(from, `${verb} as ${JSON.stringify(role)}`, frame);
+}
+
+const approving = (role: string, end: string, { expires = end, comment }: Approving, frame: DraftFrame) => ({
+  environment: frame.environment.name,
+  role,
+  projectDigest: { sha256: frame.project.digest },
+  time: frame.now.toISOString(),
+  expires,
+  ...(comment === undefined ? {} : { comment }),
+});
+
+/** The approval of a set. `set` is its digest in hex. */
+export function approvalDraft(
+  { set, role, ...parts }: Approving & { readonly set: string; readonly role: string },
+  frame: DraftFrame,
+): Draft<'approval'> {
+  const end = new Date(frame.now.getTime() + APPROVAL_DAYS * 86_400_000).toISOString();
+  return {
+    kind: 'approval',
+    subject: [{ name: 'set.txt', digest: { sha256: set } }],
+    predicate: approving(role, end, parts, frame),
+    checkSigner: onlyRole(role, 'approve', frame),
+  };
+}
+
+/** The rejection of a set. @throws {UsageError} if the reason is blank */
+export function rejectionDraft(
+  { set, role, reason }: { readonly set: string; readonly role: string; readonly reason: string },
+  frame: DraftFrame,
+): Draft<'rejection'> {
+  if (reason.trim() === '')
+    throw new UsageError('a rejection requires a reason', 'say what the requester must change');
+  return {
+    kind: 'rejection',
+    subject: [{ name: 'set.txt', digest: { sha256: set } }],
+    predicate: { environment: frame.environment.name, role, reason, time: frame.now.toISOString() },
+    checkSigner: onlyRole(role, 'reject', frame),
+  };
+}
+
+/** The role in which a second person approves each kind of statement. */
+export const SECOND_ROLES = { waiver: 'waiver', 'break-glass': 'review', 'release-lock': 'lock' } as const;
+
+/** The approval that another person's statement needs from a second person. */
+export function secondDraft(
+  target: SignedOf<'waiver'> | SignedOf<'break-glass'> | SignedOf<'release-lock'>,
+  parts: Approving,
+  frame: DraftFrame,
+): Draft<'approval'> {
+  const end = target.kind === 'waiver' ? target.statement.predicate.expires : FOR_EVER;
+  return {
+    kind: 'approval',
+    subject: [{ name: target.kind, digest: { sha256: target.id } }],
+    predicate: approving(SECOND_ROLES[target.kind], end, parts, frame),
+    checkSigner: (signer) => {
+      if (signer.person === target.person)
+        throw new UsageError(`${signer.person} has already signed it`, 'another person must approve it');
+      if (target.kind === 'waiver')
+        onlyFrom(frame.project.waivers?.from ?? [], 'approve waivers', frame)(signer);
+    },
+  };
+}
+
+/**
+ * The request for a waiver.
+ * @param severity the severity of the finding. Without a finding, only a waiver that could never count is refused
+ * @throws {UsageError} if the rule cannot be waived, or not for so long
+ */
+export function waiverDraft(
+  parts: Omit<Predicates['waiver'], 'environment' | 'notBefore'>,
+  { project, environment, now }: DraftFrame,
+  severity: Severity = 'low',
+): Draft<'waiver'> {
+  const predicate = { environment: environment.name, ...parts, notBefore: now.toISOString() };
+  if (!isWaivable(parts.rule))
+    throw new UsageError(`rule ${JSON.stringify(parts.rule)} cannot be waived`, 'fix what the rule found');
+  const fault = lengthFault(predicate, severity, project.waivers?.longestDays ?? {});
+  if (fault !== undefined) throw new UsageError(fault, 'choose an earlier end with --expires');
+  return {
+    kind: 'waiver',
+    subject: [{ name: 'waiver.txt', digest: { sha256: scopeDigest(predicate) } }],
+    predicate,
+  };
+}
+
+/** The revocation of a statement. */
+export function revocationDraft(
+  target: Signed,
+  reason: string,
+  { environment, now }: DraftFrame,
+): Draft<'revocation'> {
+  const statementType = target.statement.predicateType;
+  return {
+    kind: 'revocation',
+    subject: [{ name: target.kind, digest: { sha256: target.id } }],
+    predicate: { environment: environment.name, statementType, reason, time: now.toISOString() },
+    checkSigner: ({ how, person }) => {
+      if (how === 'forge' && target.how !== 'forge')
+        throw new UsageError(`${person} may revoke only imported approvals`, 'sign with the key of a person');
+      if (target.kind === 'rejection' && person !== target.person)
+        throw new UsageError(
+          `${person} may not revoke the rejection of ${target.person}`,
+          `ask ${target.person} to revoke it, or change the objects`,
+        );
+    },
+  };
+}

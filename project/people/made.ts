@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// A waiver covers only its own object, so its requester must hear about the objects that Kubernetes creates from that one.
+
+/** The kinds of objects that Kubernetes creates from the templates of each kind. */
+const MADE: Readonly<Record<string, readonly string[]>> = {
+  'apps/Deployment': ['apps/ReplicaSet', '/Pod'],
+  'apps/ReplicaSet': ['/Pod'],
+  'apps/DaemonSet': ['/Pod'],
+  'apps/StatefulSet': ['/Pod'],
+  'batch/CronJob': ['batch/Job', '/Pod'],
+  'batch/Job': ['/Pod'],
+  '/ReplicationController': ['/Pod'],
+};
+
+/** The ids of objects that Kubernetes creates from an object. Their names are not known before, so `*` stands for them. */
+export function madeFrom(object: string): readonly string[] {
+  const [group = '', kind = '', namespace = ''] = object.split('/');
+  return (MADE[`${group}/${kind}`] ?? []).map((one) => `${one}/${namespace}/*`);
+}
