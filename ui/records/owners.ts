@@ -41,10 +41,8 @@ export type FindTeam = (predicate: unknown, objects: readonly string[]) => strin
 
 /** The first namespace of a decision's objects. A large set lists none of them, so its scope is used. */
 export const namespaceOf: FindTeam = (predicate, objects) =>
-  objects
-    .values()
-    .map((id) => partsOf(id).namespace)
-    .find((namespace) => namespace !== '') ?? textAt(textsAt(predicate, 'scope', 'namespaces')[0]);
+  objects.map((id) => partsOf(id).namespace).find((namespace) => namespace !== '') ??
+  textAt(textsAt(predicate, 'scope', 'namespaces')[0]);
 
 const TEAM_LABEL = 'team';
 /** Reading the inputs of a larger set would hold up the pages. */
@@ -59,7 +57,6 @@ export function openTeams(state: string): { readonly teamOf: FindTeam; close(): 
       inputs ??= openInputs(state, { create: false });
       const metadataOf = metadataIn(inputs, TEAM_LABEL);
       return objects
-        .values()
         .map((object) => metadataOf({ inputs: digest, object })?.team)
         .find((team) => team !== undefined);
     } catch {
