@@ -7,7 +7,7 @@ import { checkAddress, guardedLookup, type NetworkRules } from './address.ts';
 
 /** One HTTP request. Redirects are not followed. */
 export interface HttpRequest {
-  readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH';
+  readonly method: 'GET' | 'HEAD' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
