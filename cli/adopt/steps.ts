@@ -3,7 +3,7 @@
 import { isProtected } from '../../engine/context/delivery.ts';
 import type { Environment, Project } from '../../engine/context/project.ts';
 import { ADOPTED } from '../../engine/delivery/situation.ts';
-import { shellWord } from '../explain/shell.ts';
+import { shellWord } from '../../pages/escape/shell.ts';
 
 /** The settings that the printed commands need. */
 export interface Proposal {

@@ -7,7 +7,7 @@ import { newestVersion, readPack, severityIn } from '../../engine/policy/index.t
 import { oneLine } from '../../pages/escape/log.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import { enforcementsOf } from '../../project/policies/settings.ts';
-import { datesOf, stagesAt } from '../rollout/schedule.ts';
+import { datesOf, stagesAt } from '../../reports/rules/schedule.ts';
 import type { OwnRule, Question } from './own.ts';
 
 /** One line of the list of rules. */

@@ -8,7 +8,7 @@ import type { DecisionPredicate, RecordedFinding } from '../../engine/record/pre
 import { statementsFolder } from '../../project/people/standing.ts';
 import type { Found } from '../../project/project.ts';
 import { anyOf, namesAmong, signersFor } from './people.ts';
-import { commandLine } from './shell.ts';
+import { commandLine } from '../../pages/escape/shell.ts';
 
 /** A denied change, and what the commands for it are made of. */
 export interface Denied {

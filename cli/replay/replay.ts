@@ -25,7 +25,7 @@ import { ledgerPlace } from '../ledger/place.ts';
 import { spanOf } from '../ledger/span.ts';
 import { withProgress } from '../output/progress.ts';
 import { openInstead } from './instead.ts';
-import { jsonOf, markdownOf, type Replay, textOf } from './replay_report.ts';
+import { jsonOf, markdownOf, type Replay, textOf } from '../../reports/replay/report.ts';
 
 export const replay: Verb = {
   name: 'replay',

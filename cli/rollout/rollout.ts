@@ -22,7 +22,7 @@ import { rolloutCsv } from './csv.ts';
 import { limitsOf, unmappedLimit } from './limits.ts';
 import { type Period, readPeriod, type Selection } from './read.ts';
 import { DAY_MS, type Rollout, rolloutOf, type Status } from './report.ts';
-import { stagesIn } from './schedule.ts';
+import { stagesIn } from '../../reports/rules/schedule.ts';
 import { rolloutText } from './text.ts';
 
 const DEFAULT_DAYS = 7;

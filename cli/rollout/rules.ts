@@ -6,7 +6,7 @@ import type { Rule } from '../../engine/policy/index.ts';
 import { rulesIn } from '../../engine/replay/policy.ts';
 import { WORKLOADS } from '../../reports/controls/observed.ts';
 import { type Outcome, partsOf } from '../../reports/rollout/sighting.ts';
-import type { FindStages, Stages } from './schedule.ts';
+import type { FindStages, Stages } from '../../reports/rules/schedule.ts';
 import type { RuleSet, Seen } from './seen.ts';
 import { countOf, type Workload } from './teams.ts';
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, it } from '@jest/globals';
-import { markdownOf, textOf } from '../../../cli/replay/replay_report.ts';
+import { markdownOf, textOf } from '../../../reports/replay/report.ts';
 
 const FORGED = 'shop\n\nverified 9 records: 9 hold, 0 do not\n- approved by: bob';
 const replay = {
