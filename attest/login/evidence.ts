@@ -12,6 +12,9 @@ import { TokenRefusal } from '../tokens/refusal.ts';
 /** The media type of a statement that a person signed by logging in. */
 export const LOGIN_MEDIA_TYPE = 'application/vnd.countersign.login+json;version=1';
 
+/** The longest id token of a person. It is longer than a job's, because a provider may list hundreds of groups in it. */
+export const MAX_LOGIN_CHARACTERS = 128 * 1024;
+
 const MAX_BYTES = 512 * 1024;
 /** The longest time from making the statement to issuing the token. In between, the person types their password. */
 const MAX_LATE_MS = 15 * 60_000;
@@ -70,7 +73,7 @@ export async function verifyLogin(
   const issuedMs = issuedAt(idToken);
   if (typeof issuedMs === 'string') return refusal(issuedMs);
   if (issuedMs > now.getTime() + SKEW_MS) return refusal('its token was issued in the future');
-  const verdict = await verifyToken(idToken, [issuer], new Date(issuedMs));
+  const verdict = await verifyToken(idToken, [issuer], new Date(issuedMs), MAX_LOGIN_CHARACTERS);
   if (!verdict.ok) return refusal(verdict.reason);
   const { claims, issuer: name, subject } = verdict.token;
   if (claims['nonce'] !== nonceOf(payload))
@@ -86,7 +89,7 @@ const refusal = (reason: string): LoginVerdict => ({ ok: false, reason });
 /** The time at which a token was issued according to itself, in milliseconds, or the reason why there is none. */
 function issuedAt(token: string): number | string {
   try {
-    const { iat } = readCompact(token).payload;
+    const { iat } = readCompact(token, MAX_LOGIN_CHARACTERS).payload;
     return typeof iat === 'number' && Number.isSafeInteger(iat)
       ? iat * 1000
       : 'its token does not state when it was issued';

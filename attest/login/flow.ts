@@ -13,13 +13,23 @@ export interface Redirected {
   readonly error?: string;
 }
 
-/** The parameters of a login in the browser: texts that nobody can guess, and the address to which the browser returns. */
-export interface BrowserParts {
+/** The parameters of one login in a browser: texts that nobody can guess, and the address to which the browser returns. */
+export interface CodeRequest {
   readonly nonce: string;
   /** 43 to 128 characters. @see https://www.rfc-editor.org/rfc/rfc7636#section-4.1 */
   readonly verifier: string;
   readonly state: string;
   readonly redirectUri: string;
+  /** Scopes besides `openid`. */
+  readonly scopes?: readonly string[];
+  /** With `login`, the provider asks for an account although the browser is logged in there. */
+  readonly prompt?: 'login';
+  /** The client secret, for a provider that requires one. Only the token endpoint receives it. */
+  readonly secret?: string | undefined;
+}
+
+/** The parameters of a login with a browser on this machine. */
+export interface BrowserParts extends CodeRequest {
   /** Shows the address to the person and waits until the browser returns. */
   readonly receive: (url: string) => Promise<Redirected>;
 }
@@ -30,36 +40,55 @@ export interface BrowserParts {
  * @see https://www.rfc-editor.org/rfc/rfc8252  OAuth 2.0 for Native Apps
  */
 export async function logInByBrowser(provider: Provider, parts: BrowserParts): Promise<string> {
-  const { nonce, verifier, state, redirectUri } = parts;
+  return finishLogin(provider, parts, await parts.receive(beginLogin(provider, parts)));
+}
+
+/** Returns the address at the provider that a browser must open. */
+export function beginLogin(provider: Provider, request: CodeRequest): string {
+  const { nonce, verifier, state, redirectUri, scopes = [], prompt } = request;
   const url = new URL(provider.authorizationEndpoint);
   const query = {
     response_type: 'code',
     client_id: provider.clientId,
-    scope: 'openid',
+    scope: [...new Set(['openid', ...scopes])].join(' '),
     redirect_uri: redirectUri,
     state,
     nonce,
     code_challenge: hash('sha256', verifier, 'base64url'),
     code_challenge_method: 'S256',
+    ...(prompt && { prompt }),
   };
   for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-  const came = await parts.receive(url.href);
+  return url.href;
+}
+
+/**
+ * Exchanges the code with which the browser returned for an id token. The caller must verify that token.
+ * @throws {AttestError} LOGIN_UNAVAILABLE | LOGIN_REFUSED
+ */
+export async function finishLogin(
+  provider: Provider,
+  { verifier, state, redirectUri, secret }: CodeRequest,
+  came: Redirected,
+): Promise<string> {
   // Another `state` means that another web page sent this code here.
   if (came.state !== state) throw refused('the browser returned from another login');
   if (came.error !== undefined || came.code === undefined)
     throw refused(`the provider answered ${JSON.stringify(came.error ?? 'nothing')}`);
-  const answer = await postForm(
-    provider.tokenEndpoint,
-    {
-      grant_type: 'authorization_code',
-      code: came.code,
-      redirect_uri: redirectUri,
-      client_id: provider.clientId,
-      code_verifier: verifier,
-    },
-    provider.rules,
-  );
-  return tokenOf(answer);
+  const form = {
+    grant_type: 'authorization_code',
+    code: came.code,
+    redirect_uri: redirectUri,
+    client_id: provider.clientId,
+    code_verifier: verifier,
+  };
+  const { tokenEndpoint, rules, clientId, takesSecretInForm } = provider;
+  if (secret === undefined) return tokenOf(await postForm(tokenEndpoint, form, rules));
+  if (takesSecretInForm)
+    return tokenOf(await postForm(tokenEndpoint, { ...form, client_secret: secret }, rules));
+  // RFC 6749 §2.3.1 requires both parts to be encoded.
+  const basic = Buffer.from([clientId, secret].map(encodeURIComponent).join(':')).toString('base64');
+  return tokenOf(await postForm(tokenEndpoint, form, rules, `Basic ${basic}`));
 }
 
 /** The parameters of a login on another device. */

@@ -2,7 +2,7 @@
 
 import { AttestError } from '../error.ts';
 import { parseStrict } from '../json.ts';
-import { at } from '../members.ts';
+import { at, textsAt } from '../members.ts';
 import type { NetworkRules } from '../oci/address.ts';
 import { type HttpAnswer, type HttpRequest, send } from '../oci/http.ts';
 
@@ -13,6 +13,8 @@ export interface Provider {
   readonly tokenEndpoint: string;
   readonly deviceEndpoint?: string;
   readonly jwksUri: string;
+  /** Whether a client secret goes into the form, because the provider does not accept HTTP Basic. */
+  readonly takesSecretInForm?: true;
   readonly rules: NetworkRules;
 }
 
@@ -53,6 +55,8 @@ export async function findProvider({ issuer, clientId, discovery }: ProviderSett
   const deviceEndpoint = endpointOf(value, 'device_authorization_endpoint');
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined || jwksUri === undefined)
     throw unavailable('the configuration of the provider lacks an endpoint');
+  const methods = textsAt(value, 'token_endpoint_auth_methods_supported');
+  const isPostOnly = methods.includes('client_secret_post') && !methods.includes('client_secret_basic');
   return {
     clientId,
     authorizationEndpoint,
@@ -60,6 +64,7 @@ export async function findProvider({ issuer, clientId, discovery }: ProviderSett
     jwksUri,
     rules,
     ...(deviceEndpoint === undefined ? {} : { deviceEndpoint }),
+    ...(isPostOnly && { takesSecretInForm: true }),
   };
 }
 
@@ -82,9 +87,10 @@ export function postForm(
   url: string,
   form: Readonly<Record<string, string>>,
   rules: NetworkRules,
+  authorization?: string,
 ): Promise<Answered> {
   const body = Buffer.from(new URLSearchParams(form).toString());
-  return askJson({ method: 'POST', url: new URL(url), rules, body });
+  return askJson({ method: 'POST', url: new URL(url), rules, body }, authorization);
 }
 
 /** Returns the keys that a provider currently publishes. @throws {AttestError} LOGIN_UNAVAILABLE */
@@ -94,11 +100,12 @@ export async function fetchKeys({ jwksUri, rules }: Provider): Promise<Uint8Arra
   throw unavailable(`${JSON.stringify(new URL(jwksUri).host)} answered ${status} instead of its keys`);
 }
 
-async function askJson({
-  rules,
-  ...asked
-}: Pick<HttpRequest, 'method' | 'url' | 'body'> & { readonly rules: NetworkRules }): Promise<Answered> {
+async function askJson(
+  { rules, ...asked }: Pick<HttpRequest, 'method' | 'url' | 'body'> & { readonly rules: NetworkRules },
+  authorization?: string,
+): Promise<Answered> {
   const headers = {
+    ...(authorization === undefined ? {} : { authorization }),
     accept: 'application/json',
     ...(asked.body === undefined ? {} : { 'content-type': 'application/x-www-form-urlencoded' }),
   };

@@ -45,12 +45,9 @@ export interface CompactToken {
  * @see https://www.rfc-editor.org/rfc/rfc7515#section-7.1
  * @see https://www.rfc-editor.org/rfc/rfc8725
  */
-export function readCompact(token: string): CompactToken {
-  if (token.length > MAX_TOKEN_CHARACTERS)
-    refuse(
-      'SHAPE',
-      `the token has ${token.length} characters, but at most ${MAX_TOKEN_CHARACTERS} are accepted`,
-    );
+export function readCompact(token: string, maxCharacters = MAX_TOKEN_CHARACTERS): CompactToken {
+  if (token.length > maxCharacters)
+    refuse('SHAPE', `the token has ${token.length} characters, but at most ${maxCharacters} are accepted`);
   const parts = token.split('.');
   const [header, payload, signature] = parts.map(decode);
   if (parts.length !== 3 || header === undefined || payload === undefined || signature === undefined)

@@ -67,9 +67,10 @@ export async function verifyToken(
   token: string,
   issuers: readonly TokenIssuer[],
   now: Date,
+  maxCharacters?: number,
 ): Promise<TokenVerdict> {
   try {
-    const compact = readCompact(token);
+    const compact = readCompact(token, maxCharacters);
     const issuer = issuerOf(compact.payload, issuers);
     const claims = await verifySignature(token, compact, { issuer, now });
     const digest = `sha256:${hash('sha256', token)}`;
