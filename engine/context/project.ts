@@ -27,6 +27,7 @@ import type {
   Registry,
 } from './sections.ts';
 import { declaredTwice } from './twice.ts';
+import { type UiSettings, uiFaults } from './ui.ts';
 
 export { environmentOfNamespace } from './namespaces.ts';
 export type {
@@ -76,6 +77,8 @@ export interface Project extends ProjectDelivery {
   readonly statements?: { readonly directory: string };
   readonly waivers?: WaiverRule;
   readonly login?: LoginRule;
+  /** The roles on the pages of a server. */
+  readonly ui?: UiSettings;
   /** The forges that approvals are imported from. */
   readonly forges?: readonly Forge[];
   /** Limits for one evaluation of a policy that differ from the defaults. */
@@ -160,6 +163,7 @@ function refuseMalformed(stated: Stated, source: Source, document: Document): vo
     ...inventoryFaults(stated),
     ...recordSourceFaults(stated),
     ...actorFaults(stated),
+    ...uiFaults(stated),
   ].map(({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }));
   if (problems.length > 0)
     throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, { problems });

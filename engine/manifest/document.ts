@@ -194,6 +194,7 @@ const OWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
         'people',
         'statements',
         'waivers',
+        'ui',
       ],
       ...['exemptions', 'inventory', 'deliverers', 'derived', 'recordSources', 'webhookKeys', 'clusters'],
     ]),

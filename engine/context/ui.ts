@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// The section `ui` of a Project: the roles on the pages of a server.
+import { isAmong, type Person } from './people.ts';
+import type { ProjectIssuer } from './sections.ts';
+
+/** People and groups who see some environments. `*` stands for all environments. */
+export interface ViewerRule {
+  readonly from: readonly string[];
+  readonly environments: readonly string[];
+}
+
+/** Jobs that read some environments under `/v1`. A job must fit `projects` or `subjects`. */
+export interface JobRule {
+  /** The name of one of the Project's issuers. */
+  readonly issuer: string;
+  /** Repositories. A pattern ends with `/*`, or is `*`. */
+  readonly projects?: readonly string[];
+  readonly subjects?: readonly string[];
+  readonly environments: readonly string[];
+}
+
+/** A claim of an id token, and the text that the API server puts before its value. */
+export interface ClaimMapping {
+  readonly claim: string;
+  readonly prefix: string;
+}
+
+/** How a cluster names a person. @see https://kubernetes.io/docs/reference/access-authn-authz/authentication/  claimMappings */
+export interface ClusterUserRule {
+  readonly username: ClaimMapping;
+  readonly groups?: ClaimMapping;
+  /** The scopes that make the provider send these claims. */
+  readonly scopes?: readonly string[];
+}
+
+export interface UiSettings {
+  readonly administrators?: readonly string[];
+  readonly viewers?: readonly ViewerRule[];
+  readonly jobs?: readonly JobRule[];
+  readonly clusterUser?: ClusterUserRule;
+}
+
+/** Kubernetes reserves the users and groups with this prefix for itself. */
+export const RESERVED_PREFIX = 'system:';
+
+interface Fault {
+  readonly message: string;
+  readonly pointer: string;
+}
+
+interface UiParts {
+  readonly ui?: UiSettings;
+  readonly people?: readonly Person[];
+  readonly issuers?: readonly ProjectIssuer[];
+  readonly environments?: readonly { readonly name: string }[];
+}
+
+/** Finds names that the Project does not declare, and rules that no job can fit. */
+export function uiFaults({
+  ui = {},
+  people = [],
+  issuers = [],
+  environments = [],
+}: UiParts): readonly Fault[] {
+  const { administrators = [], viewers = [], jobs = [], clusterUser } = ui;
+  const strangers = (names: readonly string[], pointer: string): readonly Fault[] =>
+    names.flatMap((name, at) =>
+      people.some((person) => isAmong(person, [name]))
+        ? []
+        : [fault(`${JSON.stringify(name)} is neither a person nor a group under people`, `${pointer}/${at}`)],
+    );
+  const undeclared = (names: readonly string[], pointer: string): readonly Fault[] =>
+    names.flatMap((name, at) =>
+      name === '*' || environments.some((environment) => environment.name === name)
+        ? []
+        : [fault(`environment ${JSON.stringify(name)} is not declared`, `${pointer}/environments/${at}`)],
+    );
+  return [
+    ...strangers(administrators, '/ui/administrators'),
+    ...viewers.flatMap((rule, at) => [
+      ...strangers(rule.from, `/ui/viewers/${at}/from`),
+      ...undeclared(rule.environments, `/ui/viewers/${at}`),
+    ]),
+    ...jobs.flatMap((rule, at) => [
+      ...jobFaults(rule, issuers, `/ui/jobs/${at}`),
+      ...undeclared(rule.environments, `/ui/jobs/${at}`),
+    ]),
+    ...(['username', 'groups'] as const)
+      .filter((key) => clusterUser?.[key]?.prefix.startsWith(RESERVED_PREFIX))
+      .map((key) =>
+        fault(`Kubernetes reserves the prefix "${RESERVED_PREFIX}"`, `/ui/clusterUser/${key}/prefix`),
+      ),
+  ];
+}
+
+function jobFaults(rule: JobRule, issuers: readonly ProjectIssuer[], pointer: string): readonly Fault[] {
+  const issuer = issuers.find(({ name }) => name === rule.issuer);
+  const name = JSON.stringify(rule.issuer);
+  if (issuer === undefined) return [fault(`issuer ${name} is not declared`, `${pointer}/issuer`)];
+  if (rule.projects === undefined && rule.subjects === undefined)
+    return [fault('a rule for jobs must list projects or subjects', pointer)];
+  return issuer.kind === 'generic' && rule.projects !== undefined
+    ? [fault(`the tokens of issuer ${name} name no project: list subjects instead`, `${pointer}/projects`)]
+    : [];
+}
+
+const fault = (message: string, pointer: string): Fault => ({ message, pointer });
