@@ -5,7 +5,9 @@ export const UI_STATUS = {
   UI_LOGIN: 401,
   UI_FORBIDDEN: 403,
   UI_NOT_FOUND: 404,
+  UI_METHOD: 405,
   UI_CONFLICT: 409,
+  UI_TOO_LARGE: 413,
   UI_UNAVAILABLE: 503,
 } as const;
 

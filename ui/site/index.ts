@@ -18,4 +18,4 @@ export type {
 export type { PageName, Reply, Route, Section, SignReply, StreamEvent, Visit } from './route.ts';
 export type { Site, Sources, Updates } from './site.ts';
 export { openUpdates } from './updates.ts';
-export { narrowed, type Scope, sees, type Visitor } from './visitor.ts';
+export { mayRead, narrowed, type Scope, sees, type Visitor } from './visitor.ts';

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+
 /** The environments that somebody may see. Only `all` includes records without an environment. */
 export type Scope = 'all' | readonly string[];
 
@@ -17,8 +19,10 @@ export interface Visitor {
   readonly isAdministrator: boolean;
   /** The value of the token against forgery in this visitor's forms. */
   readonly formToken: string;
-  /** The user and groups that a cluster knows this visitor as. Only a login has them. */
+  /** The user and groups that a cluster knows this visitor as. Only a login has them, and only with `ui.clusterUser` in the Project. */
   readonly clusterUser?: { readonly user: string; readonly groups: readonly string[] };
+  /** The issuer and subject in the token of a job. */
+  readonly job?: { readonly issuer: string; readonly subject: string };
 }
 
 /** Whether the scope includes an environment. */
@@ -29,4 +33,15 @@ export const sees = (scope: Scope, environment: string | undefined): boolean =>
 export function narrowed(scope: Scope, environment: string | undefined): Scope {
   if (environment === undefined) return scope;
   return sees(scope, environment) ? [environment] : [];
+}
+
+/** Whether a visitor may read one decision. Outside its scope, a job may read the decisions that a token with its subject asked for. */
+export function mayRead(
+  { scope, job }: Visitor,
+  decision: Pick<DecisionPredicate, 'scope' | 'evidence'>,
+): boolean {
+  if (sees(scope, decision.scope.environment)) return true;
+  return (decision.evidence ?? []).some(
+    (one) => 'token' in one && one.token.issuer === job?.issuer && one.token.subject === job.subject,
+  );
 }

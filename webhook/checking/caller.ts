@@ -33,20 +33,25 @@ export async function callerOf(
   now: Date,
 ): Promise<Caller> {
   const wanted = environments.get(environment);
-  const token = authorization === undefined ? undefined : bearerOf(authorization);
-  if (token === undefined && wanted !== 'any') throw refused('an id token is required');
-  const caller = token === undefined ? { oidc: [] } : await verified(token, issuers, now);
-  if (wanted !== undefined) return caller;
+  if (authorization === undefined && wanted !== 'any') throw refused('an id token is required');
+  const token = authorization === undefined ? undefined : await bearerToken(authorization, issuers, now);
+  if (wanted !== undefined) return token === undefined ? { oidc: [] } : { token, oidc: [oidcOf(token)] };
   throw new WebhookError('REQUEST_ENVIRONMENT', 'the server has no such environment', {
     hint: 'name an environment from the Project of the server; a Project of the caller does not count',
   });
 }
 
-async function verified(token: string, issuers: readonly TokenIssuer[], now: Date): Promise<Caller> {
+/** Verifies the id token in an Authorization header. Rejects with {WebhookError} CALLER_REFUSED; {AttestError} TOKEN_KEYS */
+export async function bearerToken(
+  authorization: string,
+  issuers: readonly TokenIssuer[],
+  now: Date,
+): Promise<Held> {
+  const token = bearerOf(authorization);
   if (issuers.length === 0) throw refused('the Project of the server trusts no issuer of id tokens');
   const verdict = await verifyToken(token, issuers, now);
   if (!verdict.ok) throw refused(verdict.reason);
-  return { token: verdict.token, oidc: [oidcOf(verdict.token)] };
+  return verdict.token;
 }
 
 function bearerOf(authorization: string): string {

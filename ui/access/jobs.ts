@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Jobs prove who they are with the id tokens that `check --server` accepts. Reading does not use a token up, so a job can poll.
+import type { TokenIssuer, VerifiedToken } from '../../attest/tokens/index.ts';
+import { fitsAny } from '../../engine/context/names.ts';
+import type { Project } from '../../engine/context/project.ts';
+import type { JobRule } from '../../engine/context/ui.ts';
+import { issuerOf } from '../../project/people/issuers.ts';
+import { bearerToken } from '../../webhook/checking/caller.ts';
+import { WebhookError } from '../../webhook/error.ts';
+import { type Route, type Sources, UiError, type Visitor } from '../site/index.ts';
+import { scopeOf } from './roles.ts';
+
+/** Returns the function that verifies an Authorization header. It rejects with {UiError} UI_LOGIN; {AttestError} TOKEN_KEYS */
+export function openJobs({
+  found,
+  host,
+}: Pick<Sources, 'found' | 'host'>): (authorization: string) => Promise<Visitor> {
+  // An issuer caches the keys that it has fetched, so it must live as long as its Project.
+  const opened = new WeakMap<Project, readonly TokenIssuer[]>();
+  return async (authorization) => {
+    const project = found()?.project;
+    if (project === undefined)
+      throw refused('the server has no Project, so it trusts no issuer of id tokens');
+    const issuers = opened.get(project) ?? (project.issuers ?? []).map(issuerOf);
+    opened.set(project, issuers);
+    try {
+      return visitorOf(await bearerToken(authorization, issuers, host.now()), project);
+    } catch (error) {
+      throw error instanceof WebhookError ? new UiError('UI_LOGIN', error.message, HINT) : error;
+    }
+  };
+}
+
+function visitorOf(token: VerifiedToken, { login, ui }: Project): Visitor {
+  const { issuer, subject } = token;
+  // A statement that was signed by login contains its token, and everybody with the repository can read that file.
+  if (token.name === login?.issuer && token.claims['nonce'] !== undefined)
+    throw refused('the token comes from the login of a person, not from a job');
+  const scope = scopeOf((ui?.jobs ?? []).filter((rule) => fits(rule, token)));
+  const job = { issuer, subject };
+  return { how: 'job', name: subject, job, scope, approves: [], isAdministrator: false, formToken: '' };
+}
+
+const fits = (
+  { issuer, projects = [], subjects = [] }: JobRule,
+  { name, subject, facts }: VerifiedToken,
+): boolean =>
+  issuer === name &&
+  (subjects.includes(subject) || (facts?.project !== undefined && fitsAny(projects, facts.project)));
+
+/**
+ * Whether a job may call a route. A job without environments may only poll a decision, and that route checks the owner with `mayRead`. An
+ * empty list would tell such a job that nothing waits.
+ */
+export const isOpenToJob = ({ scope }: Visitor, { method, path }: Route): boolean =>
+  method === 'GET' && (scope === 'all' || scope.length > 0 || path === '/v1/decisions/:id');
+
+const HINT =
+  'send a current id token; the Project of the server lists the trusted issuers and the audience under issuers';
+
+const refused = (why: string): UiError => new UiError('UI_LOGIN', `the caller is refused: ${why}`, HINT);

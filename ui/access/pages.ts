@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pages for people who cannot get in yet. They say nothing about the Project's environments or people.
+import { type Html, headline, html, type Part, postForm, section } from '../../pages/parts/index.ts';
+import { ADDRESSES, UI_STATUS, UiError, type UiErrorCode, withQuery } from '../site/index.ts';
+import type { Answer } from './exchange.ts';
+import { ACCESS_PATHS, returnPath } from './paths.ts';
+import type { Identity } from './sessions.ts';
+
+/** A refusal with a page of its own. Under `/v1`, only message and hint are sent. */
+export class PageRefusal extends UiError {
+  readonly page: Extract<Answer, { readonly kind: 'page' }>;
+
+  constructor(
+    code: UiErrorCode,
+    { message, hint }: { message: string; hint: string },
+    title: string,
+    main: Part,
+  ) {
+    super(code, message, hint);
+    this.page = { kind: 'page', title, main, status: UI_STATUS[code] };
+  }
+}
+
+/** The ways into the site that are open to a request. */
+export interface Ways {
+  readonly hasLogin: boolean;
+  /** `printed`: the server can print another address. `first`: only the address from the start exists. */
+  readonly oneTime: 'printed' | 'first' | 'none';
+}
+
+/** A link and not a form, because `form-action` would stop the redirect to the provider. */
+export const loginButton = (next?: string): Html =>
+  html`<p class="buttons"><a class="button primary" href="${withQuery(ACCESS_PATHS.login, { next: next && returnPath(next) })}">Log in</a><a class="button" href="${withQuery(ACCESS_PATHS.login, { next: next && returnPath(next), other: 'account' })}">Use another account</a></p>`;
+
+function oneTimePart({ oneTime }: Ways): Part {
+  if (oneTime === 'none') return undefined;
+  return section(
+    'Or view from this machine',
+    'The one-time address shows every environment, but it cannot approve.',
+    html`<div class="stack"><p>Open the address that <code>countersign serve</code> printed after <code>open once</code>. It works once, within an hour.</p>${
+      oneTime === 'printed'
+        ? html`<form method="post" action="${ACCESS_PATHS.oneTime}"><button>Print a new address in the terminal</button></form>`
+        : html`<p>Start <code>countersign serve</code> again for a new address.</p>`
+    }</div>`,
+  );
+}
+
+/** The refusal of a request without a session. `title` and `lead` say why, if there is a special reason. */
+export function loginRequired(ways: Ways, next: string, why?: { title: string; lead: string }): PageRefusal {
+  const { hasLogin, oneTime } = ways;
+  const without =
+    oneTime === 'none'
+      ? 'This server has no login, and the one-time address does not work through a proxy. Set login in the Project.'
+      : 'This server has no login provider. To let other people in, set login in the Project.';
+  const { title, lead } = why ?? {
+    title: hasLogin ? 'Log in to continue' : 'Open the one-time address',
+    lead: hasLogin ? "Use your organisation's account to see deployments and to approve them." : without,
+  };
+  return new PageRefusal(
+    'UI_LOGIN',
+    {
+      message: 'a login or an id token is required',
+      hint: 'send the id token of a job as "Authorization: Bearer TOKEN", or log in at /ui',
+    },
+    title,
+    [headline({ title, lead, below: hasLogin ? loginButton(next) : undefined }), oneTimePart(ways)],
+  );
+}
+
+/** The refusal of a login that the Project gives no role. It shows the lines to add. */
+export function roleRequired(identity: Identity, person: string | undefined, formToken: string): PageRefusal {
+  const name = person ?? 'YOUR-NAME';
+  const people = `people:
+  - name: ${name}
+    identities:
+      - issuer: ${JSON.stringify(identity.issuer)}
+        subject: ${JSON.stringify(identity.subject)}
+`;
+  const viewers = `ui:
+  viewers:
+    - from: [${name}]
+      environments: [ENVIRONMENT]`;
+  const why =
+    person === undefined
+      ? 'the Project lists no person with this login'
+      : `the Project gives ${person} no role`;
+  const title = 'You have no access yet';
+  const logOut = postForm(ACCESS_PATHS.logout, formToken, html`<button>Log out</button>`);
+  return new PageRefusal('UI_FORBIDDEN', { message: why, hint: 'open /ui to see the lines to add' }, title, [
+    headline({ title, lead: `Your login worked, but ${why}.`, below: logOut }),
+    section(
+      'Ask for these lines',
+      html`Send them to the people who maintain <code>countersign.yaml</code>.`,
+      html`<div class="stack"><pre class="command"><code>${person === undefined ? people : undefined}${viewers}</code></pre><p>Load this page again after the server has read the change. Approvers need no entry under <code>ui</code>.</p></div>`,
+    ),
+  ]);
+}
+
+/** The answer to a form that signs. The browser goes on by a `Refresh` header, so `form-action` can stay at the site itself. */
+export const leavingPage = (address: string): Answer => ({
+  kind: 'page',
+  title: 'Sign with your login',
+  main: headline({
+    title: 'Sign with your login',
+    lead: 'Your provider now confirms who you are. Nothing is signed until you are back here.',
+    below: html`<p class="buttons"><a class="button primary" href="${address}">Continue to your provider</a><a class="button" href="${ADDRESSES.approvals()}">Cancel</a></p>`,
+  }),
+});

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// Derives the roles of a person from the Project. A person whom no rule names sees nothing.
+import { at, type Members, textAt, textsAt } from '../../attest/members.ts';
+import { isAmong, type Person } from '../../engine/context/people.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { type ClusterUserRule, RESERVED_PREFIX } from '../../engine/context/ui.ts';
+import type { Scope, Visitor } from '../site/index.ts';
+
+export type Roles = Pick<Visitor, 'scope' | 'approves' | 'isAdministrator'>;
+
+/** Returns undefined for a person without any role. */
+export function rolesOf({ ui = {}, environments, waivers }: Project, person: Person): Roles | undefined {
+  const isAdministrator = isAmong(person, ui.administrators ?? []);
+  const waives = isAmong(person, waivers?.from ?? []);
+  const approves = environments
+    .filter(({ approvals = [] }) => waives || approvals.some(({ from }) => isAmong(person, from)))
+    .map(({ name }) => name);
+  const views = (ui.viewers ?? []).filter(({ from }) => isAmong(person, from));
+  const scope = isAdministrator ? 'all' : scopeOf([...views, { environments: approves }]);
+  return scope !== 'all' && scope.length === 0 ? undefined : { scope, approves, isAdministrator };
+}
+
+/** The environments of some rules together. */
+export function scopeOf(rules: readonly { readonly environments: readonly string[] }[]): Scope {
+  const names = new Set(rules.flatMap(({ environments }) => environments));
+  return names.has('*') ? 'all' : [...names];
+}
+
+/** Picks the claims that the rule maps. As in Kubernetes, an email address that the provider marks as unverified names nobody. */
+export function clusterClaims(rule: ClusterUserRule | undefined, claims: Members): Members {
+  if (rule === undefined) return {};
+  if (rule.username.claim === 'email' && (at(claims, 'email_verified') ?? true) !== true) return {};
+  const names = [rule.username.claim, rule.groups?.claim];
+  return Object.fromEntries(Object.entries(claims).filter(([name]) => names.includes(name)));
+}
+
+/** The user and groups for a SubjectAccessReview. A provider must not be able to name `system:masters`, so reserved names are dropped. */
+export function clusterUserOf(rule: ClusterUserRule | undefined, claims: Members): Visitor['clusterUser'] {
+  const name = rule && textAt(claims, rule.username.claim);
+  if (rule === undefined || name === undefined) return undefined;
+  const user = rule.username.prefix + name;
+  if (user.startsWith(RESERVED_PREFIX)) return undefined;
+  if (rule.groups === undefined) return { user, groups: [] };
+  const { claim, prefix } = rule.groups;
+  const only = textAt(claims, claim);
+  const groups = (only === undefined ? textsAt(claims, claim) : [only]).map((group) => prefix + group);
+  return { user, groups: groups.filter((group) => !group.startsWith(RESERVED_PREFIX)) };
+}

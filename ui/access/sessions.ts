@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+// A session is a sealed cookie that says who logged in. It holds no roles and no token.
+import type { IncomingMessage } from 'node:http';
+import { at, isRecord, type Members, textAt } from '../../attest/members.ts';
+import type { Cookie } from './cookies.ts';
+import type { Exchange } from './exchange.ts';
+import { randomText, type Sealer } from './seal.ts';
+
+/** A person as the provider names them. */
+export interface Identity {
+  readonly issuer: string;
+  readonly subject: string;
+  /** The claims that `ui.clusterUser` named at the time of the login. */
+  readonly claims: Members;
+}
+
+export interface Session {
+  readonly id: string;
+  readonly endsMs: number;
+  readonly formToken: string;
+  /** Absent for a session from the one-time address. */
+  readonly identity?: Identity;
+}
+
+export interface Sessions {
+  start(exchange: Exchange, identity?: Identity): void;
+  /** The session of a request, unless it has expired or ended. */
+  of(request: IncomingMessage): Session | undefined;
+  /** Makes this replica refuse copies of the session's cookie. */
+  revoke(session: Session): void;
+}
+
+export const SESSION_SECONDS = 8 * 3600;
+/** Browsers drop a cookie above 4,096 bytes, and sealing adds a third. */
+const MAX_COOKIE_JSON_BYTES = 2_600;
+const MAX_KEPT_CLAIMS = 1_024;
+
+export function openSessions(cookie: Cookie, sealer: Sealer, now: () => Date): Sessions {
+  /** The end of each revoked session, by its id. */
+  const revoked = new Map<string, number>();
+  /** Claims that are too large for a cookie, by subject. Another replica lacks them, which can only take rights in the cluster away. */
+  const largeClaims = new Map<string, Members>();
+
+  const fitted = (identity: Identity): object => {
+    if (Buffer.byteLength(JSON.stringify(identity)) <= MAX_COOKIE_JSON_BYTES) return identity;
+    const { issuer, subject, claims } = identity;
+    largeClaims.delete(subject);
+    largeClaims.set(subject, claims);
+    const [oldest = ''] = largeClaims.keys();
+    if (largeClaims.size > MAX_KEPT_CLAIMS) largeClaims.delete(oldest);
+    return { issuer, subject };
+  };
+  const identityIn = (value: unknown): Identity | undefined => {
+    const [issuer, subject, claims] = [
+      textAt(value, 'issuer'),
+      textAt(value, 'subject'),
+      at(value, 'claims'),
+    ];
+    if (issuer === undefined || subject === undefined) return undefined;
+    return { issuer, subject, claims: isRecord(claims) ? claims : (largeClaims.get(subject) ?? {}) };
+  };
+
+  return {
+    start: (exchange, identity) => {
+      const value = { id: randomText(), ...(identity === undefined ? { isLocal: true } : fitted(identity)) };
+      const endsMs = now().getTime() + SESSION_SECONDS * 1000;
+      cookie.set(exchange, sealer.seal('session', value, endsMs), SESSION_SECONDS);
+    },
+    of: (request) => {
+      const opened = sealer.open('session', cookie.read(request) ?? '');
+      const id = textAt(opened?.value, 'id');
+      if (opened === undefined || id === undefined || revoked.has(id)) return undefined;
+      const session = { id, endsMs: opened.endsMs, formToken: sealer.derive('form', id) };
+      if (at(opened.value, 'isLocal') === true) return session;
+      const identity = identityIn(opened.value);
+      return identity && { ...session, identity };
+    },
+    revoke: ({ id, endsMs }) => {
+      for (const [other, ends] of revoked) if (ends <= now().getTime()) revoked.delete(other);
+      revoked.set(id, endsMs);
+    },
+  };
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+// Signing by login: the provider issues a token whose nonce is the digest of the statement, as for `--login` on the command line.
+import { loginEvidence, nonceOf } from '../../attest/login/index.ts';
+import { fixedKeyring, type VerifiedToken } from '../../attest/tokens/index.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { readSource } from '../../project/files/read.ts';
+import { loginIssuer, provedFile } from '../../project/people/standing.ts';
+import { type SignReply, type Sources, textIn, UiError } from '../site/index.ts';
+import type { LoginProvider } from './provider.ts';
+import { randomText } from './seal.ts';
+import type { Session } from './sessions.ts';
+
+export interface Signing {
+  /** Returns the address at the provider. Rejects with {UiError} UI_FORBIDDEN | UI_UNAVAILABLE */
+  begin(session: Session | undefined, reply: SignReply): Promise<string>;
+  /** Returns the signed file, which verifies offline. Rejects with {UiError} UI_CONFLICT | UI_FORBIDDEN | UI_LOGIN | UI_UNAVAILABLE */
+  finish(
+    session: Session | undefined,
+    query: URLSearchParams,
+  ): Promise<{ readonly file: string; readonly reply: SignReply }>;
+}
+
+interface Pending {
+  readonly session: string;
+  readonly subject: string;
+  readonly endsMs: number;
+  readonly reply: SignReply;
+}
+
+const STATE_PREFIX = 'sign.';
+/** A verifier accepts a token for 15 minutes after the statement was made. */
+const SIGN_MS = 15 * 60_000;
+/** Only people of the Project can begin, so this bounds the memory. One person cannot push out the signatures of another. */
+const MAX_PER_PERSON = 8;
+
+/** Whether the browser returns from signing, and not from logging in. */
+export const isSigning = (query: URLSearchParams): boolean =>
+  query.get('state')?.startsWith(STATE_PREFIX) === true;
+
+export function openSigning(
+  { found, host }: Pick<Sources, 'found' | 'host'>,
+  provider: LoginProvider,
+): Signing {
+  const pending = new Map<string, Pending>();
+  const makeRoom = (subject: string): void => {
+    for (const [state, { endsMs }] of pending) if (endsMs <= host.now().getTime()) pending.delete(state);
+    const own = [...pending].filter(([, one]) => one.subject === subject);
+    for (const [state] of own.slice(0, 1 - MAX_PER_PERSON)) pending.delete(state);
+  };
+  return {
+    begin: async (session, reply) => {
+      if (session?.identity === undefined)
+        throw new UiError(
+          'UI_FORBIDDEN',
+          'signing requires a login at the provider',
+          'the one-time address only views: log out, and log in with your own account',
+        );
+      const [state, { subject }] = [STATE_PREFIX + randomText(), session.identity];
+      const address = await provider.begin({ state, nonce: nonceOf(reply.statement) });
+      makeRoom(subject);
+      pending.set(state, { session: session.id, subject, reply, endsMs: host.now().getTime() + SIGN_MS });
+      return address;
+    },
+    finish: async (session, query) => {
+      const state = textIn(query, 'state') ?? '';
+      const begun = pending.get(state);
+      if (begun === undefined || begun.session !== session?.id || begun.endsMs <= host.now().getTime())
+        throw unknown();
+      pending.delete(state);
+      const { reply } = begun;
+      const { text, token } = await provider.finish({ state, nonce: nonceOf(reply.statement) }, query);
+      if (token.issuer !== session.identity?.issuer || token.subject !== begun.subject)
+        throw new UiError(
+          'UI_FORBIDDEN',
+          'the provider logged in another person than this session belongs to',
+          'nothing was signed: choose your own account at the provider, or log out here first',
+        );
+      const file = loginEvidence(reply.statement, text);
+      await checkOffline(file, token, { project: found()?.project, now: host.now() });
+      return { file, reply };
+    },
+  };
+}
+
+const unknown = (): UiError =>
+  new UiError(
+    'UI_CONFLICT',
+    'this signature is already finished, has expired, or began in another session or on another replica',
+    'open the approvals to see whether it counts, and sign again if it is missing',
+  );
+
+/** Refuses a signature that `check` would not accept, because its signer would believe that it counts. */
+async function checkOffline(
+  file: string,
+  { keyId }: VerifiedToken,
+  { project, now }: { readonly project: Project | undefined; readonly now: Date },
+): Promise<void> {
+  const issuer = project && loginIssuer(project);
+  if (project === undefined || issuer === undefined) throw unverifiable('the Project trusts no login');
+  const { proof } = await provedFile(
+    { name: 'signature', bytes: Buffer.from(file), isOwn: false },
+    project,
+    now,
+  );
+  if (proof?.ok) return;
+  if ((await fixedKeyring(readSource(issuer.jwks.file).bytes).keyOf(keyId, now)) !== undefined)
+    throw unverifiable(proof?.reason ?? 'it is too large');
+  throw unverifiable(
+    `the provider signs with the new key ${JSON.stringify(keyId)}, which the Project has not stored`,
+    `add that key from the provider's jwks_uri to the jwks file of issuer ${JSON.stringify(issuer.name)}, keep the old keys, and sign again`,
+  );
+}
+
+const unverifiable = (why: string, hint = 'check login in the Project, and sign again'): UiError =>
+  new UiError('UI_CONFLICT', `nothing was signed, because nobody could verify it: ${why}`, hint);

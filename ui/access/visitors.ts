@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns a session into a visitor. Nothing is cached, so a change of the Project counts from the next request.
+import { type Person, personOfIdentity } from '../../engine/context/people.ts';
+import type { Project } from '../../engine/context/project.ts';
+import { loginIssuer } from '../../project/people/standing.ts';
+import type { Visitor } from '../site/index.ts';
+import { clusterUserOf, rolesOf } from './roles.ts';
+import type { Identity, Session } from './sessions.ts';
+
+/** Whether the Project still trusts the provider of a login. */
+export const isTrusted = ({ issuer }: Identity, project: Project | undefined): boolean =>
+  project !== undefined && issuer === loginIssuer(project)?.issuer;
+
+export const personOf = (identity: Identity, project: Project | undefined): Person | undefined =>
+  isTrusted(identity, project) ? personOfIdentity(project?.people ?? [], identity) : undefined;
+
+/** Returns undefined for a login that is no person of the Project, or has no role. */
+export function visitorOf(session: Session, project: Project | undefined): Visitor | undefined {
+  const { identity, formToken } = session;
+  if (identity === undefined)
+    return {
+      how: 'local',
+      name: 'local viewer',
+      scope: 'all',
+      approves: [],
+      isAdministrator: true,
+      formToken,
+    };
+  const person = personOf(identity, project);
+  const roles = project && person && rolesOf(project, person);
+  if (person === undefined || roles === undefined) return undefined;
+  const clusterUser = clusterUserOf(project?.ui?.clusterUser, identity.claims);
+  const { name } = person;
+  return { how: 'login', name, person: name, ...roles, formToken, ...(clusterUser && { clusterUser }) };
+}

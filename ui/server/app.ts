@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// The way of a request: security headers, the Host check, authentication, the form, and then the route of a section.
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import express, { type NextFunction, type Request, type Response } from 'express';
+import {
+  type Access,
+  type AccessSettings,
+  type Answer,
+  checkFormToken,
+  checkHost,
+  checkOrigin,
+  type Exchange,
+  hasToken,
+  isOpenToJob,
+  loginButton,
+  openAccess,
+  PageRefusal,
+  readForm,
+  securityHeaders,
+} from '../access/index.ts';
+import { choiceIn, notFound, type Route, type Section, type Sources, UiError } from '../site/index.ts';
+import type { Sender } from './reply.ts';
+
+export interface AppParts extends AccessSettings {
+  readonly site: Sources;
+  readonly sections: readonly Section[];
+  readonly send: Sender;
+}
+
+export interface App {
+  handle(request: IncomingMessage, response: ServerResponse): void;
+  /** Absent unless only this machine reaches the site. */
+  readonly oneTimeAddress: string | undefined;
+}
+
+type Step = (exchange: Exchange, request: Request) => Promise<Answer>;
+
+export function createApp({ site, sections, send, ...settings }: AppParts): App {
+  const { address } = settings;
+  const access = openAccess(site, settings);
+  const headers = new Map(Object.entries(securityHeaders(address)));
+
+  const refuse = (exchange: Exchange, error: unknown): Promise<void> => {
+    const { request, response } = exchange;
+    const needsLogin = error instanceof UiError && error.code === 'UI_LOGIN';
+    const invalid = hasToken(request) ? ', error="invalid_token"' : '';
+    if (needsLogin) response.setHeader('www-authenticate', `Bearer realm="countersign"${invalid}`);
+    if (error instanceof PageRefusal && !isApi(request)) return send.reply(exchange, error.page);
+    const offersLogin = needsLogin && exchange.visitor === undefined && access.ways(request).hasLogin;
+    return send.error(exchange, error, offersLogin ? loginButton() : undefined);
+  };
+  const serve =
+    (step: Step) =>
+    async (request: Request, response: Response): Promise<void> => {
+      const exchange: Exchange = { request, response, query: queryOf(request) };
+      response.setHeaders(headers);
+      let stop: (() => void) | undefined;
+      try {
+        // A foreign page cannot send a job's token, so jobs may use any name of the server, such as its Service.
+        if (!hasToken(request)) checkHost(request, address);
+        if (request.method === 'POST') checkOrigin(request, address);
+        const answer = await step(exchange, request);
+        if (answer.kind === 'events' && exchange.visitor !== undefined)
+          stop = access.watch(request, exchange.visitor, () => response.destroy());
+        await send.reply(exchange, answer);
+      } catch (error) {
+        await refuse(exchange, error);
+      } finally {
+        stop?.();
+      }
+    };
+  /** Only a visitor learns which addresses exist. */
+  const refusing = (errorOf: (exchange: Exchange) => UiError) =>
+    serve(async (exchange) => {
+      exchange.visitor = await access.visitorOf(exchange.request);
+      throw errorOf(exchange);
+    });
+
+  const steps = [
+    ...access.doors.map(({ method, path, open }) => ({ method, path, step: open, isDoor: true })),
+    ...sections
+      .flatMap(({ routes }) => routes)
+      .map((route) => ({
+        method: route.method,
+        path: route.path,
+        step: stepOf(route, access),
+        isDoor: false,
+      })),
+  ].toSorted((one, other) => rankOf(one.path).localeCompare(rankOf(other.path)));
+
+  const app = express().disable('x-powered-by').disable('etag').enable('case sensitive routing');
+  app.set('query parser', false);
+  for (const { method, path, step, isDoor } of steps) {
+    // A link checker sends HEAD, which must not use up a one-time address or a code.
+    const methods = method === 'GET' && !isDoor ? ['GET', 'HEAD'] : [method];
+    const handler = serve(step);
+    app.all(path, (request, response, next) =>
+      methods.includes(request.method) ? handler(request, response) : next(),
+    );
+  }
+  for (const [path, same] of Map.groupBy(steps, ({ path }) => path))
+    app.all(
+      path,
+      refusing(({ response }) =>
+        wrongMethod(
+          response,
+          same.map(({ method }) => method),
+        ),
+      ),
+    );
+  app.use(refusing(() => notFound('this address', 'check the address')));
+  // Express fails by itself only for a path that it cannot decode. Its own answer would show a stack.
+  const malformed = refusing(
+    () => new UiError('UI_REQUEST', 'the address is malformed', 'check the address'),
+  );
+  app.use((_error: unknown, request: Request, response: Response, _next: NextFunction) =>
+    malformed(request, response),
+  );
+  return { handle: app, oneTimeAddress: access.oneTimeAddress };
+}
+
+const stepOf =
+  (route: Route, access: Access): Step =>
+  async (exchange, request) => {
+    const { response, query } = exchange;
+    const left = new AbortController();
+    response.once('close', () => left.abort());
+    const visitor = await access.visitorOf(request);
+    exchange.visitor = visitor;
+    if (visitor.how === 'job' && !isOpenToJob(visitor, route))
+      throw new UiError(
+        'UI_FORBIDDEN',
+        'this job may read only its own decisions, at /v1/decisions/ID',
+        'to let it read whole environments, list it under ui.jobs in the Project of the server',
+      );
+    const form = route.method === 'POST' ? await readForm(request) : new URLSearchParams();
+    if (route.method === 'POST') checkFormToken(form, visitor.formToken);
+    const params = Object.fromEntries(
+      Object.entries(request.params).map(([name, value]) => [name, String(value)]),
+    );
+    const visit = { visitor, params, query, form, wantsCsv: wantsCsv(request, query), signal: left.signal };
+    return access.answerOf(exchange, await route.handle(visit));
+  };
+
+function wantsCsv(request: Request, query: URLSearchParams): boolean {
+  const format = isApi(request) ? choiceIn(query, 'format', ['csv', 'json']) : query.get('format');
+  return format ? format === 'csv' : request.accepts(['html', 'json', 'csv']) === 'csv';
+}
+
+function wrongMethod(response: ServerResponse, methods: readonly string[]): UiError {
+  response.setHeader('allow', methods.join(', '));
+  return new UiError(
+    'UI_METHOD',
+    `this address takes only ${methods.join(' and ')}`,
+    'use a link or a form of the site',
+  );
+}
+
+const isApi = ({ url = '' }: IncomingMessage): boolean => /^\/v1(?:[/?]|$)/.test(url);
+
+const queryOf = ({ url = '' }: IncomingMessage): URLSearchParams =>
+  new URLSearchParams(url.replace(/^[^?]*/, ''));
+
+/** Sorts a fixed segment before a parameter, so that the order of sections does not matter. */
+const rankOf = (path: string): string =>
+  path
+    .split('/')
+    .map((segment) => (segment.startsWith(':') ? '1' : '0'))
+    .join('');
