@@ -5,9 +5,9 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { oneLine } from '../../pages/escape/log.ts';
 import { writeAnswer } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
-import { assessProject } from '../../reports/controls/assess.ts';
 import { readFramework } from '../../reports/controls/framework.ts';
-import { evidenceFiles } from '../../reports/packs/evidence.ts';
+import { withLedger } from '../../reports/ledger/scan.ts';
+import { packEvidence } from '../../reports/packs/evidence.ts';
 import { packed, sealed } from '../../reports/packs/sealed.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
@@ -46,14 +46,15 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const reader = openYamlReader(installation.toolchain);
   const framework = readFramework(asked, installation.policies, reader);
   const project = oneProject(args, reader);
-  const assessed = await assessProject(
-    questionOf({ installation, reader, framework, span, ...project }, args, io),
+  const question = questionOf({ installation, reader, framework, span, ...project }, args, io);
+  const { records, evidence, failing, gaps, files, problems } = await withLedger(
+    project.place,
+    question.given,
+    (ledger) => packEvidence(ledger, question, { isSigned: args.has('key') }),
   );
-  const { records, controls, failing, gaps } = assessed;
-  const files = evidenceFiles(assessed, { framework, span, isSigned: args.has('key') });
-  for (const problem of assessed.problems) io.err(warningOf(problem));
+  for (const problem of problems) io.err(warningOf(problem));
   writeAnswer(out, packed(await sealed(files, listSigner(project.place, args, io)), out));
-  io.out(`${oneLine(out)}: ${counted(records, 'record')} for ${counted(controls, 'control')}\n`);
+  io.out(`${oneLine(out)}: ${counted(records, 'record')} for ${counted(evidence, 'control')}\n`);
   for (const { decision } of failing) io.err(`no  ${decision.id} does not hold\n`);
   for (const { text } of gaps) io.err(`warning: coverage gap: ${oneLine(text)}\n`);
   return failing.length > 0 ? 1 : 0;

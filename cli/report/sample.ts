@@ -7,6 +7,7 @@ import { oneLine } from '../../pages/escape/log.ts';
 import { writeWhole, writing } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
+import { withLedger } from '../../reports/ledger/scan.ts';
 import type { OutFile } from '../../reports/packs/proofs.ts';
 import { drawSample, type Sample, type SampleRequest } from '../../reports/packs/sample.ts';
 import { sealed } from '../../reports/packs/sealed.ts';
@@ -58,7 +59,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const found = findProject(args.text('project'), openYamlReader(findInstallation().toolchain));
   const place = ledgerPlace(args, found);
   const given = givenBy(args, { found, state: place.state, now: io.now() });
-  const sample = await drawSample(asked, place, given);
+  const sample = await withLedger(place, given, (ledger) => drawSample(ledger, asked, given));
   writeAll(out, await sealed(sample.files, listSigner(place, args, io)));
   return tell(sample, out, io);
 }

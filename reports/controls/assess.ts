@@ -1,85 +1,135 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and verifies the records of one Project, and assesses each of its environments.
+// Reads and verifies the records of one Project, and assesses each of its environments. The commands and the pages all come here.
 
 import { EngineError, type Problem } from '../../engine/error.ts';
 import type { EnvironmentAssessment } from '../../pages/controls/assessment.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
-import { type Delivered, gapsWithin, type ShownGap } from '../ledger/delivered.ts';
-import type { Given } from '../ledger/given.ts';
-import { checksOf } from '../ledger/held.ts';
+import { gapsWithin, type ShownGap } from '../ledger/delivered.ts';
+import { type Recorded, recordedOf } from '../ledger/recorded.ts';
+import { type LedgerView, withLedger } from '../ledger/scan.ts';
+import { findRules, type RulesQuestion } from '../rules/known.ts';
+import { noRules, noteRules } from '../rules/recorded.ts';
 import {
-  type Recorded,
-  recordedBetween,
-  type Span,
-  statedBetween,
-  withoutRevoked,
-} from '../ledger/recorded.ts';
-import { codesIn, findRules, type KnownRules, type RulesQuestion } from '../rules/known.ts';
+  type CountedRecord,
+  type Counter,
+  controlsIn,
+  countRecord,
+  emptyCounter,
+  type MappedFramework,
+} from './counter.ts';
 import type { Framework } from './framework.ts';
-import { type MappedControl, mapControls, withKinds } from './mapping.ts';
+import { mapControls, withKinds } from './mapping.ts';
 import { countKinds } from './observed.ts';
-import { assessControl } from './status.ts';
+import { type Selection, type Survey, surveyOf } from './survey.ts';
 import { refuseUnknown, unknownControls, unknownRules } from './unknown.ts';
 
-export interface ProjectQuestion extends Omit<RulesQuestion, 'state' | 'records'> {
-  readonly framework: Framework;
-  readonly span: Span;
+/** The Project and the records to assess. */
+export interface LedgerQuestion extends Selection, Omit<RulesQuestion, 'state' | 'recorded'> {
   readonly place: LedgerPlace;
-  readonly given: Given;
-  /** Whether the report is about an environment. Records without one are asked about with undefined. */
-  readonly isAsked: (environment: string | undefined) => boolean;
   /** The name of the Project in the report. */
   readonly project: string | undefined;
 }
 
-export interface AssessedProject {
-  readonly given: Given;
-  readonly records: readonly Recorded[];
-  readonly failing: readonly Recorded[];
-  readonly delivered: readonly Delivered[];
-  readonly gaps: readonly ShownGap[];
-  readonly rules: KnownRules;
-  readonly controls: readonly MappedControl[];
+export interface ProjectQuestion extends LedgerQuestion {
+  readonly framework: Framework;
+}
+
+export interface AssessedFramework extends MappedFramework {
   readonly environments: readonly EnvironmentAssessment[];
   /** Faults in the controls file, and unknown controls in the user's rules. */
   readonly problems: readonly Problem[];
 }
 
+/** The frameworks to assess, and a caller who needs more than their statuses. */
+export interface Assessing {
+  readonly frameworks: readonly Framework[];
+  /** Is called before any record is verified. It throws to refuse the work. */
+  readonly onSurvey?: (survey: Survey) => void;
+  /** Is called for each record. It may return a further counter for it. */
+  readonly onRecord?: (record: Recorded, counted: CountedRecord) => Counter | undefined;
+}
+
+export interface AssessedLedger {
+  readonly survey: Survey;
+  readonly gaps: readonly ShownGap[];
+  /** The counter of each environment. */
+  readonly counters: ReadonlyMap<string | undefined, Counter>;
+  readonly frameworks: readonly AssessedFramework[];
+}
+
+/** Assesses one framework. Rejects as `assessLedger` does */
+export const assessProject = (question: ProjectQuestion): Promise<readonly AssessedFramework[]> =>
+  withLedger(
+    question.place,
+    question.given,
+    async (ledger) => (await assessLedger(ledger, question, { frameworks: [question.framework] })).frameworks,
+  );
+
 /**
  * An environment of the Project without records is assessed too, and has only gaps.
  * Rejects with {EngineError} INPUT_EMPTY | POLICY_METADATA, or {AttestError} LEDGER_… | TRUST_…
  */
-export async function assessProject(question: ProjectQuestion): Promise<AssessedProject> {
-  const { found, framework, span, place, project, given, isAsked } = question;
-  const { records: all, delivered } = await statedBetween(place, span, given);
-  const gaps = gapsWithin(delivered, span, given).filter(({ environments }) => environments.some(isAsked));
-  const records = all.filter((one) => isAsked(environmentOf(one)));
+export async function assessLedger(
+  ledger: LedgerView,
+  question: LedgerQuestion,
+  assessing: Assessing,
+): Promise<AssessedLedger> {
+  const { found, span, place, project, given, isAsked } = question;
+  const survey = await surveyOf(ledger, question);
+  assessing.onSurvey?.(survey);
   const declared = (found?.project.environments ?? []).map(({ name }) => name).filter(isAsked);
-  const names = [...new Set([...declared, ...records.map(environmentOf)])];
-  if (names.length === 0) throw noRecords();
-  const failing = new Set(records.filter((record) => !isValid(record, given)));
-  const rules = withKinds(framework, await findRules({ ...question, state: place.state, records }));
-  await refuseMisspelt(framework, rules.codes, place);
-  const controls = mapControls(framework, rules);
-  const environments = names.map((environment) => {
-    const own = records.filter((record) => environmentOf(record) === environment);
-    const valid = own.filter((record) => !failing.has(record));
-    const verified = withoutRevoked(valid, valid).map(countKinds);
-    const invalid = own.filter((record) => failing.has(record)).map(({ decision }) => decision.id);
-    const assessed = controls.map((control) => assessControl(control, { verified, invalid }, rules));
-    const coverageGaps = gaps
-      .filter(({ environments: names }) => names.some((name) => name === environment))
-      .map(({ text }) => text);
-    return {
-      project,
-      environment,
-      decisions: own.length,
-      controls: assessed,
-      ...(coverageGaps.length > 0 && { coverageGaps }),
-    };
+  const counters = new Map([...declared, ...survey.environments].map((name) => [name, emptyCounter()]));
+  if (counters.size === 0) throw noRecords();
+  const known = await findRules({ ...question, state: place.state, recorded: survey.rules });
+  await refuseMisspelt(assessing.frameworks, known.codes, ledger);
+  const mapped = assessing.frameworks.map((framework) => {
+    const rules = withKinds(framework, known);
+    return { framework, rules, controls: mapControls(framework, rules) };
   });
-  const problems = [...framework.problems, ...unknownControls(framework, rules.own)];
-  return { given, records, failing: [...failing], rules, controls, environments, problems, delivered, gaps };
+  await ledger.scan(span, async (stored) => {
+    // The proof is made for all environments. Otherwise a row could be hidden by changing its environment.
+    const record = await recordedOf(ledger, stored);
+    const { id, time, scope } = record.decision;
+    const counter = counters.get(scope.environment);
+    if (counter === undefined) return;
+    const state = survey.stateOf(record);
+    const counted = {
+      case: { id, time, entry: stored.row.number },
+      state,
+      counted: state === 'valid' ? countKinds(record) : undefined,
+    };
+    const further = assessing.onRecord?.(record, counted);
+    countRecord(further === undefined ? [counter] : [counter, further], mapped, counted);
+  });
+  const stated = await ledger.delivered(survey.deliveries, new Set());
+  const gaps = gapsWithin(stated, span, given).filter(({ environments }) => environments.some(isAsked));
+  const frameworks = mapped.map((one) => ({
+    ...one,
+    environments: [...counters].map(([environment, counter]) => ({
+      project,
+      ...environmentOf(environment, counter, one, gaps),
+    })),
+    problems: [...one.framework.problems, ...unknownControls(one.framework, known.own)],
+  }));
+  return { survey, gaps, counters, frameworks };
+}
+
+/** The assessment of the records that one counter has counted in an environment. */
+export function environmentOf(
+  environment: string | undefined,
+  counter: Counter,
+  framework: MappedFramework,
+  gaps: readonly ShownGap[],
+): Omit<EnvironmentAssessment, 'project'> {
+  const coverageGaps = gaps
+    .filter(({ environments }) => environments.some((name) => name === environment))
+    .map(({ text }) => text);
+  return {
+    environment,
+    decisions: counter.decisions,
+    controls: controlsIn(counter, framework),
+    ...(coverageGaps.length > 0 && { coverageGaps }),
+  };
 }
 
 export const noRecords = (): EngineError =>
@@ -87,21 +137,18 @@ export const noRecords = (): EngineError =>
     hint: 'choose another period, or other environments',
   });
 
-const environmentOf = ({ decision }: Recorded): string | undefined => decision.scope.environment;
-
-/** A verdict other than allow is not a fault, because a denial is evidence too. */
-const isValid = (record: Recorded, given: Given): boolean =>
-  checksOf(record, given).every(({ name, holds }) => holds || name === 'decision');
-
-/** Earlier records may name rules of earlier policies. The whole ledger is read only if a rule is not known otherwise. */
+/** Earlier records may name rules of earlier policies. The whole ledger is searched only if a rule is not known otherwise. */
 async function refuseMisspelt(
-  framework: Framework,
+  frameworks: readonly Framework[],
   codes: ReadonlySet<string>,
-  place: LedgerPlace,
+  ledger: LedgerView,
 ): Promise<void> {
-  if (unknownRules(framework, codes).length === 0) return;
-  const all = await recordedBetween(place, { from: new Date(0), to: new Date(LAST_MS) });
-  refuseUnknown(framework, new Set([...codes, ...codesIn(all)]));
+  if (frameworks.every((framework) => unknownRules(framework, codes).length === 0)) return;
+  const ever = noRules();
+  await ledger.scan({ from: new Date(0), to: new Date(LAST_MS) }, ({ decision }) =>
+    noteRules(ever, decision),
+  );
+  for (const framework of frameworks) refuseUnknown(framework, new Set([...codes, ...ever.codes]));
 }
 
 /** The last time that a Date can hold. */

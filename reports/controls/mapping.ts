@@ -36,6 +36,7 @@ export function mapControls(
 
 /** Adds the kinds that a controls file states to the rules that state none. */
 export function withKinds({ evidenceFrom }: Framework, rules: KnownRules): KnownRules {
+  if (evidenceFrom.size === 0) return rules;
   const metadata = new Map(rules.metadata);
   for (const [code, kinds] of evidenceFrom)
     metadata.set(code, { title: code, controls: [], evidenceFrom: kinds, ...metadata.get(code) });

@@ -86,42 +86,38 @@ const PROCESSES = new Map<string, Process>([
 
 export const PROCESS_NAMES: readonly string[] = [...PROCESSES.keys()];
 
-/** The evidence for one process. */
-export interface ProcessEvidence {
-  readonly name: string;
-  readonly isShown: boolean;
-  readonly reason: string;
-  readonly concerned: readonly DecisionPredicate[];
-  readonly denied: readonly DecisionPredicate[];
-  /** Changes that went through without the process. */
-  readonly missed: readonly DecisionPredicate[];
+/** How a change relates to a process. `denied`: this process stopped it. `warned`: it followed the process, with unsigned findings. */
+export type ProcessOutcome = 'unconcerned' | 'stopped' | 'denied' | 'missed' | 'followed' | 'warned';
+
+export function outcomeIn(name: string, decision: DecisionPredicate): ProcessOutcome {
+  const known = PROCESSES.get(name);
+  if (known === undefined || !known.concerns(decision)) return 'unconcerned';
+  if (isStopped(decision)) return known.isCause(decision) ? 'denied' : 'stopped';
+  if (!known.isFollowed(decision)) return 'missed';
+  return known.hasWarnings?.(decision) === true ? 'warned' : 'followed';
+}
+
+/** The allowed changes that a process concerns. `followed` includes those with warnings. */
+export interface ProcessCounts {
+  readonly followed: number;
+  readonly warned: number;
+  readonly missed: number;
 }
 
 /** A process is shown if at least one change went through, and every such change followed the process. */
-export function assessProcess(name: string, decisions: readonly DecisionPredicate[]): ProcessEvidence {
+export function assessProcess(
+  name: string,
+  { followed, warned, missed }: ProcessCounts,
+): { readonly name: string; readonly isShown: boolean; readonly reason: string } {
   const known = PROCESSES.get(name);
-  if (known === undefined)
-    return {
-      name,
-      isShown: false,
-      reason: `unknown process ${JSON.stringify(name)}`,
-      concerned: [],
-      denied: [],
-      missed: [],
-    };
+  if (known === undefined) return { name, isShown: false, reason: `unknown process ${JSON.stringify(name)}` };
   const [change, requirement] = known.words;
-  const concerned = decisions.filter(known.concerns);
-  const allowed = concerned.filter((decision) => !isStopped(decision));
-  const missed = allowed.filter((decision) => !known.isFollowed(decision));
-  const share = `${(allowed.length - missed.length).toLocaleString('en-US')} of ${plural(allowed.length, change)}`;
-  const warned = allowed.filter((one) => known.isFollowed(one) && known.hasWarnings?.(one) === true).length;
+  const allowed = followed + missed;
+  const share = `${followed.toLocaleString('en-US')} of ${plural(allowed, change)}`;
   const limit = warned === 0 ? '' : `, ${warned.toLocaleString('en-US')} of them with warnings`;
   return {
     name,
-    isShown: allowed.length > 0 && missed.length === 0,
-    reason: allowed.length === 0 ? `no ${change} was recorded` : `${share} had ${requirement}${limit}`,
-    concerned,
-    denied: concerned.filter(isStopped).filter(known.isCause),
-    missed,
+    isShown: allowed > 0 && missed === 0,
+    reason: allowed === 0 ? `no ${change} was recorded` : `${share} had ${requirement}${limit}`,
   };
 }

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads records for reports and replays: from files, or from a ledger between two times.
 
-import { AttestError, openReader, type Row, type Rows, type SigstoreBundle } from '../../attest/index.ts';
+import type { SigstoreBundle } from '../../attest/index.ts';
 import { withoutMark } from '../../attest/json.ts';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import { EngineError } from '../../engine/index.ts';
-import { DELIVERY_TYPES, setsIn } from '../../engine/record/delivery.ts';
 import type { FindList } from '../../engine/record/listing.ts';
 import { type DecisionPredicate, isDecisionType, readDecision } from '../../engine/record/predicate.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
 import { readSource } from '../../project/files/read.ts';
-import { listsBeside, listsIn } from '../../project/ledger/lists.ts';
-import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
-import type { Delivered } from './delivered.ts';
-import { type Believed, bundleOf } from './ended.ts';
+import { listsBeside } from '../../project/ledger/lists.ts';
+import type { LedgerPlace } from '../../project/ledger/place.ts';
+import type { Believed } from './ended.ts';
+import { type LedgerView, parsed, type Span, type Stored, withLedger } from './scan.ts';
+
+export type { Span };
 
 /** One decision record. Its signature has not been verified. */
 export interface Recorded {
@@ -23,12 +24,6 @@ export interface Recorded {
   readonly bundle: SigstoreBundle;
   /** Finds the objects of a large record. */
   readonly lists: FindList;
-}
-
-/** A period of time; its end is not included. */
-export interface Span {
-  readonly from: Date;
-  readonly to: Date;
 }
 
 /** The index of a record in its ledger, as in the audit annotations of the webhook and in `records list`. */
@@ -65,15 +60,6 @@ export function recordedIn(bundle: SigstoreBundle, lists: FindList): Recorded | 
 const decisionIn = (statement: Uint8Array): DecisionPredicate | undefined =>
   isDecisionType(at(parsed(statement), 'predicateType')) ? readDecision(statement) : undefined;
 
-/** Undefined if the bytes are not JSON. */
-function parsed(statement: Uint8Array): unknown {
-  try {
-    return parseJson(Buffer.from(statement).toString('utf8'));
-  } catch {
-    return undefined;
-  }
-}
-
 /** The records that no other record revokes. */
 export function withoutRevoked(records: readonly Recorded[], all: readonly Recorded[]): readonly Recorded[] {
   const revoked = new Set(
@@ -86,79 +72,25 @@ export function withoutRevoked(records: readonly Recorded[], all: readonly Recor
     : records.filter(({ statement }) => !revoked.has(digestOfStatement(statement)));
 }
 
-const ROWS_AT_ONCE = 512;
+/** Adds the proof to a stored decision. Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT */
+export const recordedOf = async (
+  { bundle, lists }: LedgerView,
+  { row, decision }: Stored,
+): Promise<Recorded> => ({
+  decision,
+  statement: row.payload,
+  bundle: await bundle(row),
+  lists,
+});
 
-/**
- * The decisions of a ledger within a period, in the order of the ledger. That order is not the order of their times, because a
- * spool may be drained late. So all entries are read.
- * `believed` holds the keys that the records are proved with; it is absent if nobody verifies them.
- * Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT, or {EngineError} RECORD_SHAPE
- */
-export const recordedBetween = async (
+/** The decisions of a ledger within a period, all in memory. Rejects as `LedgerView.scan` does */
+export const recordedBetween = (
   place: LedgerPlace,
   span: Span,
   believed?: Believed,
-): Promise<readonly Recorded[]> => (await statedBetween(place, span, believed)).records;
-
-/** The decisions of a period, the `applied/v1` statements about their sets, and all coverage gaps. Rejects as `recordedBetween` does */
-export async function statedBetween(
-  place: LedgerPlace,
-  { from, to }: Span,
-  believed?: Believed,
-): Promise<{ readonly records: readonly Recorded[]; readonly delivered: readonly Delivered[] }> {
-  const rows = await openRows(place);
-  const lists = listsIn(place.state);
-  try {
-    const reader = await openReader(rows);
-    // The checkpoint is read first: entries that are added meanwhile make the ledger longer, never shorter.
-    const signed = (await reader.newest())?.size ?? 0;
-    const size = await rows.size();
-    if (size < signed) throw lost(`it has ${size} entries, and its newest checkpoint covers ${signed}`);
-    const removedBy = await reader.removedBy();
+): Promise<readonly Recorded[]> =>
+  withLedger(place, believed, async (ledger) => {
     const found: Recorded[] = [];
-    const others: { readonly row: Row; readonly statement: unknown }[] = [];
-    for (let first = 0; first < size; first += ROWS_AT_ONCE)
-      for (const row of await wholeStretch(rows, [first, Math.min(size, first + ROWS_AT_ONCE)], removedBy)) {
-        const statement = parsed(row.payload);
-        const type = at(statement, 'predicateType');
-        if (type === DELIVERY_TYPES.applied || type === DELIVERY_TYPES['coverage-gap'])
-          others.push({ row, statement });
-        const decision = isDecisionType(type) ? readDecision(row.payload) : undefined;
-        const time = Date.parse(decision?.time ?? '');
-        if (decision === undefined || !(time >= from.getTime() && time < to.getTime())) continue;
-        // A proof is made only for records within the period.
-        found.push({
-          decision,
-          statement: row.payload,
-          bundle: await bundleOf(reader, row, believed),
-          lists,
-        });
-      }
-    const sets = new Set(found.map(({ decision }) => decision.set.digest.sha256));
-    const delivered: Delivered[] = [];
-    for (const { row, statement } of others)
-      if (setsIn(statement).every((set) => sets.has(set)))
-        delivered.push({ index: row.number, statement, bundle: await bundleOf(reader, row, believed) });
-    return { records: found, delivered };
-  } finally {
-    await rows.close();
-  }
-}
-
-/** All rows of a stretch. A deleted row must not look like one that never existed, unless a rule of retention removed it. */
-async function wholeStretch(
-  rows: Rows,
-  [from, to]: readonly [number, number],
-  removedBy: (index: number) => string | undefined,
-): Promise<readonly Row[]> {
-  const found = await rows.entries(from, to);
-  const numbers = new Set(found.map(({ number }) => number));
-  for (let number = from; number < to; number++)
-    if (!numbers.has(number) && removedBy(number) === undefined) throw lost(`entry ${number} was deleted`);
-  return found;
-}
-
-const lost = (what: string): AttestError =>
-  new AttestError('LEDGER_CORRUPT', `the ledger is damaged: ${what}`, {
-    hint: 'countersign records verify lists everything that is missing; restore the ledger from a backup',
+    await ledger.scan(span, async (stored) => void found.push(await recordedOf(ledger, stored)));
+    return found;
   });

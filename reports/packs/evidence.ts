@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The files of an evidence pack: controls, rules, decisions, records with their proofs, and keys.
+
 import { join } from 'node:path';
+import type { Problem } from '../../engine/error.ts';
 import { isLarge } from '../../engine/record/listing.ts';
 import { type PackedDecision, packPage } from '../../pages/controls/pack.ts';
 import { jsonText } from '../../pages/escape/json.ts';
 import { markdownCode as code, markdownTable, markdownText } from '../../pages/escape/markdown.ts';
-import { type AssessedProject, noRecords } from '../controls/assess.ts';
+import { type Assessing, assessLedger, noRecords, type ProjectQuestion } from '../controls/assess.ts';
 import { controlsCsv } from '../controls/csv.ts';
 import type { Framework } from '../controls/framework.ts';
 import { type ControlEvidence, evidenceFor, listed } from '../controls/listed.ts';
@@ -13,25 +15,46 @@ import { appliedOf, type Delivered, type ShownGap } from '../ledger/delivered.ts
 import type { Given } from '../ledger/given.ts';
 import { flagsOf } from '../ledger/held.ts';
 import { type Recorded, type Span, withoutRevoked } from '../ledger/recorded.ts';
+import type { LedgerView } from '../ledger/scan.ts';
 import { unsignedLines, waivedLine } from '../rules/waived.ts';
 import { deliveryFiles, deliveryPath, gapLines, provedText } from './delivery.ts';
 import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
 
-/** The subject of a pack, and whether its list of files will be signed. */
-export interface PackRequest {
-  readonly framework: Framework;
-  readonly span: Span;
-  readonly isSigned: boolean;
+/** A pack, with all its files but the seal. */
+export interface EvidencePack extends Pack {
+  readonly files: readonly OutFile[];
+  readonly problems: readonly Problem[];
 }
 
-/** All files of a pack but its seal. @throws {EngineError} INPUT_EMPTY */
-export function evidenceFiles(
-  assessed: AssessedProject,
-  { framework, span, isSigned }: PackRequest,
-): readonly OutFile[] {
-  const { given, records, failing, environments, delivered, gaps } = assessed;
+/**
+ * Collects the evidence for a framework. All records of the pack are kept in memory. Rejects as `assessLedger` does
+ * @param options `isSigned` says whether the list of files will be signed
+ */
+export async function packEvidence(
+  ledger: LedgerView,
+  question: ProjectQuestion,
+  { isSigned, ...assessing }: Pick<Assessing, 'onSurvey'> & { readonly isSigned: boolean },
+): Promise<EvidencePack> {
+  const { framework, span, given } = question;
+  const [records, failing]: [Recorded[], Recorded[]] = [[], []];
+  const {
+    survey,
+    gaps,
+    frameworks: [assessed],
+  } = await assessLedger(ledger, question, {
+    ...assessing,
+    frameworks: [framework],
+    onRecord: (record, { state }) => {
+      records.push(record);
+      if (state === 'invalid') failing.push(record);
+      return undefined;
+    },
+  });
   const [first] = records;
-  if (first === undefined) throw noRecords();
+  if (first === undefined || assessed === undefined) throw noRecords();
+  const { environments, problems } = assessed;
+  const sets = new Set(records.map(({ decision }) => decision.set.digest.sha256));
+  const delivered = await ledger.delivered(survey.deliveries, sets);
   const evidence = evidenceFor(assessed.controls, records, assessed.rules.actsAtAdmission);
   const assessment = { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
   const example = { decision: first.decision, key: keyFileOf(first, given) };
@@ -39,7 +62,7 @@ export function evidenceFiles(
   const stated = [...[...applied.values()].flat(), ...gaps.flatMap(({ statements }) => statements)];
   const pack = { framework, span, evidence, records, failing, applied, gaps, given };
   const page = packPage({ assessment, decisions: statesOf(pack), isSigned, example });
-  return [
+  const files = [
     { path: 'index.html', text: page },
     { path: 'controls.csv', text: controlsCsv(assessment) },
     { path: 'index.json', text: indexText(pack) },
@@ -48,6 +71,7 @@ export function evidenceFiles(
     ...deliveryFiles(stated),
     ...trustFiles(given),
   ];
+  return { ...pack, files, problems };
 }
 
 function statesOf({ records, failing, applied, given }: Pack): readonly PackedDecision[] {

@@ -17,22 +17,24 @@ export interface Admitted {
   readonly id: string;
 }
 
-/** The first admission of each object after the decision, in its environment. */
-export function admittedAfter(
-  { decision, lists }: Recorded,
-  all: readonly Recorded[],
-): ReadonlyMap<string, Admitted> {
+/** Finds the first admission of each object after a decision, in its environment. */
+export interface Admissions {
+  readonly found: ReadonlyMap<string, Admitted>;
+  /** Takes the other decisions, in the order of the ledger. @throws {EngineError} RECORD_LIST */
+  add(other: DecisionPredicate): void;
+}
+
+export function admissionsAfter({ decision, lists }: Recorded): Admissions {
   const listed = orReason(() => objectsOf(decision.set, lists));
-  if (listed instanceof EngineError) return new Map();
-  const ids = new Set(listed.objects.map(({ id }) => id));
+  const awaited = new Set(listed instanceof EngineError ? [] : listed.objects.map(({ id }) => id));
   const found = new Map<string, Admitted>();
-  for (const { decision: other, lists: others } of all) {
+  function add(other: DecisionPredicate): void {
     const isLater = other.time >= decision.time && other.scope.environment === decision.scope.environment;
-    if (other.phase !== 'admission' || other.verdict !== 'allow' || !isLater) continue;
-    for (const { id } of objectsOf(other.set, others).objects)
-      if (ids.has(id) && !found.has(id)) found.set(id, { time: other.time, id: other.id });
+    if (awaited.size === 0 || other.phase !== 'admission' || other.verdict !== 'allow' || !isLater) return;
+    for (const { id } of objectsOf(other.set, lists).objects)
+      if (awaited.delete(id)) found.set(id, { time: other.time, id: other.id });
   }
-  return found;
+  return { found, add };
 }
 
 /** What a page contains besides its record. */

@@ -4,17 +4,41 @@
 import { hash } from 'node:crypto';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
+import { digestOfStatement } from '../../engine/record/revocation.ts';
 import { readSource } from '../../project/files/read.ts';
 import { UsageError } from '../../project/usage.ts';
-import { indexOf, type Recorded } from '../ledger/recorded.ts';
+import type { Stored } from '../ledger/scan.ts';
+import { type Excepted, exceptedOf } from '../rules/waived.ts';
+
+/** An allowed change. It holds only what the draw and the index need, because a population may have a whole year of changes. */
+export interface Member extends Excepted {
+  readonly id: string;
+  readonly entry: number;
+  /** The digest of its statement. */
+  readonly digest: string;
+  /** The digest of its set, and the commits that its job ran for. */
+  readonly keys: readonly string[];
+}
+
+export function memberOf({ row, decision }: Stored): Member {
+  const { id, set, evidence = [] } = decision;
+  const commits = evidence.flatMap((one) => ('token' in one ? (one.token.commit ?? []) : []));
+  return {
+    ...exceptedOf(decision),
+    id,
+    entry: row.number,
+    digest: digestOfStatement(row.payload),
+    keys: [set.digest.sha256, ...commits],
+  };
+}
 
 /**
  * Draws the `count` records with the smallest SHA-256 of `<seed>:<decision id>`. Anyone with the same seed and population draws
  * the same.
  * A person who has to name the seed first cannot choose the records.
  */
-export function draw(population: readonly Recorded[], count: number, seed: string): readonly Recorded[] {
-  const rank = ({ decision }: Recorded): string => hash('sha256', `${seed}:${decision.id}`, 'hex');
+export function draw(population: readonly Member[], count: number, seed: string): readonly Member[] {
+  const rank = ({ id }: Member): string => hash('sha256', `${seed}:${id}`, 'hex');
   return population
     .map((record) => ({ record, rank: rank(record) }))
     .sort((a, b) => (a.rank < b.rank ? -1 : 1))
@@ -49,13 +73,11 @@ export interface Reconciled {
  * One commit may have several records. Each of them then counts as listed.
  * @throws {UsageError} | {EngineError} INPUT_UNREADABLE
  */
-export function reconcile(population: readonly Recorded[], file: string): Reconciled {
+export function reconcile(population: readonly Member[], file: string): Reconciled {
   const listed = readList(file);
   const keys = new Map<string, string[]>();
-  for (const record of population) {
-    const { id, set, evidence = [] } = record.decision;
-    const commits = evidence.flatMap((one) => ('token' in one ? (one.token.commit ?? []) : []));
-    for (const key of new Set([id, indexOf(record), set.digest.sha256, ...commits])) {
+  for (const { id, entry, keys: own } of population) {
+    for (const key of new Set([id, String(entry), ...own])) {
       const ids = keys.get(key);
       if (ids === undefined) keys.set(key, [id]);
       else ids.push(id);
@@ -67,7 +89,7 @@ export function reconcile(population: readonly Recorded[], file: string): Reconc
     listed: listed.length,
     unrecorded: listed.filter(({ key }) => key !== undefined && !keys.has(key)).map(lineOf),
     incomparable: listed.filter(({ key }) => key === undefined).map(lineOf),
-    unlisted: population.map(({ decision }) => decision.id).filter((id) => !named.has(id)),
+    unlisted: population.map(({ id }) => id).filter((id) => !named.has(id)),
   };
 }
 

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws a sample of allowed changes, and writes a page for each.
+
 import { join } from 'node:path';
 import { EngineError } from '../../engine/index.ts';
+import { readDecision } from '../../engine/record/predicate.ts';
 import { markdownCode as code, markdownTable } from '../../pages/escape/markdown.ts';
-import type { LedgerPlace } from '../../project/ledger/place.ts';
 import { appliedOf, gapsWithin, type ShownGap } from '../ledger/delivered.ts';
 import type { Given } from '../ledger/given.ts';
 import { checksOf, flagsOf } from '../ledger/held.ts';
-import { type Recorded, type Span, statedBetween, withoutRevoked } from '../ledger/recorded.ts';
+import { type Recorded, recordedOf, type Span } from '../ledger/recorded.ts';
+import type { LedgerView } from '../ledger/scan.ts';
 import { unsignedLines, waivedLine } from '../rules/waived.ts';
 import { deliveryFiles, gapLines, provedText } from './delivery.ts';
-import { admittedAfter, pageOf } from './page.ts';
-import { draw, type Reconciled, reconcile } from './population.ts';
+import { admissionsAfter, pageOf } from './page.ts';
+import { draw, type Member, memberOf, type Reconciled, reconcile } from './population.ts';
 import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
 
 /** The changes to draw from, and how to draw. */
@@ -31,37 +33,67 @@ export interface Sample extends Summary {
   readonly files: readonly OutFile[];
 }
 
-/** Rejects with {EngineError} INPUT_EMPTY, or as `statedBetween` and `reconcile` do */
-export async function drawSample(asked: SampleRequest, place: LedgerPlace, given: Given): Promise<Sample> {
-  // Changes that were decided in the period may have been admitted after it.
-  const untilNow = { from: asked.span.from, to: new Date(given.now.getTime() + 1) };
-  const { records: all, delivered } = await statedBetween(place, untilNow, given);
-  const gaps = gapsWithin(delivered, asked.span, given).filter(({ environments }) =>
-    environments.some(asked.isAsked),
-  );
-  const within = all.filter(
-    ({ decision }) =>
-      // An audit judges what already runs, so its decisions are not changes.
-      decision.phase !== 'audit' &&
-      Date.parse(decision.time) < asked.span.to.getTime() &&
-      asked.isAsked(decision.scope.environment),
-  );
-  const allowed = within.filter(({ decision }) => decision.verdict === 'allow');
-  const population = withoutRevoked(allowed, all);
+/** Changes that were decided in the period may have been admitted or revoked after it. */
+const untilNow = ({ span }: SampleRequest, { now }: Given): Span => ({
+  from: span.from,
+  to: new Date(now.getTime() + 1),
+});
+
+/** The allowed changes that no record revokes, and the number of all decisions about changes. */
+async function populationOf(
+  ledger: LedgerView,
+  asked: SampleRequest,
+  given: Given,
+): Promise<Pick<Summary, 'within' | 'population'>> {
+  const [allowed, revoked]: [Member[], Set<string>] = [[], new Set()];
+  let within = 0;
+  await ledger.scan(untilNow(asked, given), async (stored) => {
+    // Making the proof refuses a row that was changed to take it out of the population.
+    await ledger.bundle(stored.row);
+    const { phase, time, scope, verdict, previous } = stored.decision;
+    if (previous?.relation === 'revokes') revoked.add(previous.digest.sha256);
+    // An audit judges what already runs, so its decisions are not changes.
+    if (phase === 'audit' || Date.parse(time) >= asked.span.to.getTime() || !asked.isAsked(scope.environment))
+      return;
+    within++;
+    if (verdict === 'allow') allowed.push(memberOf(stored));
+  });
+  return { within, population: allowed.filter(({ digest }) => !revoked.has(digest)) };
+}
+
+/** Rejects with {EngineError} INPUT_EMPTY, or as `LedgerView.scan` and `reconcile` do */
+export async function drawSample(ledger: LedgerView, asked: SampleRequest, given: Given): Promise<Sample> {
+  const { within, population } = await populationOf(ledger, asked, given);
   if (population.length === 0)
     throw new EngineError('INPUT_EMPTY', 'there is no allowed change to draw from', {
       hint: 'choose another period, or other environments',
     });
   const reconciled = asked.changes === undefined ? undefined : reconcile(population, asked.changes);
-  const drawn = draw(population, asked.count, asked.seed).map((record) => ({
-    record,
-    checks: checksOf(record, given),
-    applied: appliedOf(record.decision, delivered),
+  const records: Recorded[] = [];
+  for (const { entry } of draw(population, asked.count, asked.seed)) {
+    const row = await ledger.row(entry);
+    records.push(await recordedOf(ledger, { row, decision: readDecision(row.payload) }));
+  }
+  const followed = records.map((record) => ({ record, admissions: admissionsAfter(record) }));
+  const deliveries = await ledger.scan(untilNow(asked, given), ({ decision }) => {
+    for (const { admissions } of followed) admissions.add(decision);
+  });
+  const delivered = await ledger.delivered(
+    deliveries,
+    new Set(records.map(({ decision }) => decision.set.digest.sha256)),
+  );
+  const gaps = gapsWithin(delivered, asked.span, given).filter(({ environments }) =>
+    environments.some(asked.isAsked),
+  );
+  const drawn = followed.map((one) => ({
+    ...one,
+    checks: checksOf(one.record, given),
+    applied: appliedOf(one.record.decision, delivered),
   }));
-  const files = drawn.flatMap(({ record, checks, applied }) => {
+  const files = drawn.flatMap(({ record, checks, applied, admissions }) => {
     const folder = join('changes', record.decision.id);
     const page = pageOf(record, checks, {
-      admitted: admittedAfter(record, all),
+      admitted: admissions.found,
       applied: applied.map((one) => provedText(one, given)),
       key: keyFileOf(record, given),
       flags: flagsOf(record, given),
@@ -75,7 +107,7 @@ export async function drawSample(asked: SampleRequest, place: LedgerPlace, given
     asked,
     within,
     population,
-    drawn: drawn.map(({ record }) => record),
+    drawn: records,
     failing,
     reconciled,
     gaps,
@@ -95,8 +127,8 @@ export async function drawSample(asked: SampleRequest, place: LedgerPlace, given
 
 interface Summary {
   readonly asked: SampleRequest;
-  readonly within: readonly Recorded[];
-  readonly population: readonly Recorded[];
+  readonly within: number;
+  readonly population: readonly Member[];
   readonly drawn: readonly Recorded[];
   readonly failing: readonly Recorded[];
   readonly reconciled: Reconciled | undefined;
@@ -110,7 +142,7 @@ function indexPage({ asked, within, population, drawn, failing, reconciled, gaps
     `# Sample of changes`,
     '',
     `- environments: ${code(pattern)}; from ${span.from.toISOString()} up to ${span.to.toISOString()}`,
-    `- ${within.length} decisions, of which ${population.length} allowed ones are the population`,
+    `- ${within} decisions, of which ${population.length} allowed ones are the population`,
     `- ${waivedLine(population)}`,
     ...unsignedLines(population),
     `- drawn: ${drawn.length} of ${count} requested, by the smallest SHA-256 of ${code(`${seed}:ID`)}`,

@@ -25,7 +25,7 @@ import type { BundleSettings } from '../../project/bundles/settings.ts';
 import type { Installation } from '../../project/installation.ts';
 import { readPolicies } from '../../project/policies/sources.ts';
 import type { Found } from '../../project/project.ts';
-import type { Recorded } from '../ledger/recorded.ts';
+import type { RecordedRules } from './recorded.ts';
 
 const DEADLINE_MS = 60_000;
 
@@ -82,7 +82,7 @@ export interface RulesQuestion {
   readonly found: Found | undefined;
   /** The state folder, which keeps the policies that decided. */
   readonly state: string;
-  readonly records: readonly Recorded[];
+  readonly recorded: RecordedRules;
 }
 
 /**
@@ -90,22 +90,20 @@ export interface RulesQuestion {
  * @throws {EngineError} if `--policy` cannot be read
  */
 export async function findRules(question: RulesQuestion): Promise<KnownRules> {
-  const { state, records } = question;
+  const { state, recorded } = question;
   const { shipped, own } = await rulesOfToday(question);
   const today = new Map([...shipped, ...own.flatMap(({ rules }) => rules)].map((rule) => [rule.code, rule]));
-  const kept = keptRules(state, records);
+  const kept = keptRules(state, recorded.policies);
   const isAtAdmission = (rule: Rule | undefined): boolean => rule?.actsAt === 'admission';
   return {
     codes: new Set([
       ...OWN_RULES,
       ...today.keys(),
       ...[...kept.values()].flatMap((rules) => [...rules.keys()]),
-      ...codesIn(records),
+      ...recorded.codes,
     ]),
     metadata: new Map<string, RuleMetadata>([
-      ...records.flatMap(({ decision }) =>
-        decision.findings.map(({ rule, controls }) => [rule, { title: rule, controls }] as const),
-      ),
+      ...[...recorded.controls].map(([rule, controls]) => [rule, { title: rule, controls }] as const),
       ...[...kept.values()].flatMap((rules) => [...rules]),
       ...today,
     ]),
@@ -116,13 +114,6 @@ export async function findRules(question: RulesQuestion): Promise<KnownRules> {
       policies.some(({ digest }) => isAtAdmission(kept.get(digest.sha256)?.get(code))),
   };
 }
-
-/** The codes of all rules that records name. */
-export const codesIn = (records: readonly Recorded[]): readonly string[] =>
-  records.flatMap(({ decision: { passed, findings, omittedFindings = [] } }) => [
-    ...Object.keys(passed),
-    ...[...findings, ...omittedFindings].map(({ rule }) => rule),
-  ]);
 
 async function rulesOfToday(
   question: RulesQuestion,
@@ -179,11 +170,8 @@ async function sourcesAt(path: string, { bundles, reader }: RulesQuestion): Prom
 /** The rules of kept policies, by the digest of the policy and the code of the rule. Without kept policies it is empty. */
 function keptRules(
   state: string,
-  records: readonly Recorded[],
+  digests: ReadonlySet<string>,
 ): ReadonlyMap<string, ReadonlyMap<string, Rule>> {
-  const digests = new Set(
-    records.flatMap(({ decision }) => decision.policies.map(({ digest }) => digest.sha256)),
-  );
   const inputs = inputsOf(state);
   try {
     return new Map(

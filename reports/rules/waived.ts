@@ -1,12 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { markdownText } from '../../pages/escape/markdown.ts';
 import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { plural } from '../../pages/report/words.ts';
-import type { Recorded } from '../ledger/recorded.ts';
+
+/** The part of a record that tells about its exceptions. */
+export interface Excepted {
+  readonly decision: Pick<DecisionPredicate, 'basis' | 'findings' | 'omittedFindings'>;
+}
+
+/** Leaves out everything that the lines below do not count. */
+export const exceptedOf = ({ basis, findings, omittedFindings }: DecisionPredicate): Excepted => ({
+  decision: {
+    basis,
+    findings: findings.filter(
+      (one) => isWaived(one) || one.exemption !== undefined || one.wouldDeny === true,
+    ),
+    ...(omittedFindings && { omittedFindings }),
+  },
+});
 
 /** Says how many findings waivers covered, in how many decisions, and how many decisions break-glass let through. */
-export function waivedLine(records: readonly Recorded[]): string {
+export function waivedLine(records: readonly Excepted[]): string {
   const waived = records
     .map(({ decision }) => decision.findings.filter(isWaived).length)
     .filter((count) => count > 0);
@@ -18,7 +34,7 @@ export function waivedLine(records: readonly Recorded[]): string {
 }
 
 /** Markdown list items about denials that the Project let through: one for each exemption, and one for rules that are not enforced yet. */
-export function unsignedLines(records: readonly Recorded[]): readonly string[] {
+export function unsignedLines(records: readonly Excepted[]): readonly string[] {
   const findings = records.flatMap(({ decision }) => decision.findings);
   const early = findings.filter(
     ({ wouldDeny, exemption }) => wouldDeny === true && exemption === undefined,
@@ -30,5 +46,5 @@ export function unsignedLines(records: readonly Recorded[]): readonly string[] {
 }
 
 /** Whether a signed waiver covered a finding. */
-export const isWaived = ({ result, waiver }: Recorded['decision']['findings'][number]): boolean =>
+export const isWaived = ({ result, waiver }: RecordedFinding): boolean =>
   result === 'skip' && waiver !== undefined;

@@ -109,15 +109,14 @@ async function assess(
   const environments: EnvironmentAssessment[] = [];
   for (const project of allProjects(args, reader)) {
     refuseFresh(project);
-    const { problems, environments: own } = await assessProject(
-      questionOf({ ...subject, ...project }, args, io),
-    );
+    const assessed = await assessProject(questionOf({ ...subject, ...project }, args, io));
+    const problems = assessed.flatMap((one) => one.problems);
     if (problems.length > 0)
       throw new EngineError('POLICY_METADATA', 'the mapping of rules to controls has faults', {
         problems,
         hint: 'correct the name; docs/controls.md shows how rules name controls',
       });
-    environments.push(...own);
+    environments.push(...assessed.flatMap((one) => one.environments));
   }
   return { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
 }

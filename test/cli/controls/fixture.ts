@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { hash } from 'node:crypto';
 import { writeListing } from '../../../engine/record/listing.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
 import type { ControlAssessment } from '../../../pages/controls/assessment.ts';
+import { controlsIn, countRecord, emptyCounter } from '../../../reports/controls/counter.ts';
 import type { MappedControl } from '../../../reports/controls/mapping.ts';
 import { countKinds } from '../../../reports/controls/observed.ts';
-import { assessControl } from '../../../reports/controls/status.ts';
 import type { RuleMetadata } from '../../../reports/rules/known.ts';
 import { hex, statementWith } from '../../engine/record/fixture.ts';
 
@@ -41,9 +42,25 @@ export function assessed(
   decisions: readonly object[],
   invalid: readonly string[] = [],
 ): ControlAssessment {
-  const verified = decisions.map((changes) =>
-    countKinds({ decision: readDecision(statementWith(changes)), lists: () => undefined }),
-  );
   const plain = { id: 'A', title: 't', rules: [], alsoList: [], processes: [], notCovered: undefined };
-  return assessControl({ ...plain, codes: ['pod.privileged'], ...control }, { verified, invalid }, FACTS);
+  const framework = { controls: [{ ...plain, codes: ['pod.privileged'], ...control }], rules: FACTS };
+  const counter = emptyCounter();
+  decisions.forEach((changes, entry) => {
+    const decision = readDecision(statementWith(changes));
+    const counted = countKinds({ decision, lists: () => undefined });
+    countRecord([counter], [framework], {
+      case: { id: decision.id, time: decision.time, entry },
+      state: 'valid',
+      counted,
+    });
+  });
+  for (const id of invalid)
+    countRecord([counter], [framework], {
+      case: { id, time: '', entry: 0 },
+      state: 'invalid',
+      counted: undefined,
+    });
+  const [result] = controlsIn(counter, framework);
+  if (result === undefined) throw new Error('the control was not assessed');
+  return result;
 }

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+// Works out the share of one decision in the figures of one control.
+import type { Figures } from '../../pages/controls/assessment.ts';
+import { type CountedExemption, exemptionsIn } from '../../pages/report/exemptions.ts';
+import { isWaived } from '../rules/waived.ts';
+import type { MappedControl } from './mapping.ts';
+import { type CountedDecision, isStopped, type Observation, type RuleFacts, subjectsOf } from './observed.ts';
+import { outcomeIn, type ProcessOutcome } from './processes.ts';
+
+/** One decision as one control sees it. */
+export interface Share {
+  /** One for each rule of the control, in its order. */
+  readonly observations: readonly Observation[];
+  /** One for each process of the control, in its order. */
+  readonly outcomes: readonly ProcessOutcome[];
+  readonly figures: Figures;
+  readonly exemptions: readonly CountedExemption[];
+  /** If the change went through and no rule judged it: the rules that are about its objects. */
+  readonly unjudged: readonly string[];
+}
+
+/** A change that ended in an error proves nothing. The findings of an audit still count, because its objects run. */
+export const isEvidence = ({ decision }: CountedDecision): boolean =>
+  decision.verdict !== 'error' || decision.phase === 'audit';
+
+/** Whether every finding concerns a control, and not only the findings of its rules. */
+export const isAboutAllRules = ({ processes }: Pick<MappedControl, 'processes'>): boolean =>
+  processes.includes('policy-checks');
+
+export const NO_FIGURES: Figures = { judged: 0, denials: 0, waivers: 0, letThrough: 0 };
+
+export const plus = (a: Figures, b: Figures): Figures => ({
+  judged: a.judged + b.judged,
+  denials: a.denials + b.denials,
+  waivers: a.waivers + b.waivers,
+  letThrough: a.letThrough + b.letThrough,
+});
+
+export function shareOf(
+  control: MappedControl,
+  counted: CountedDecision,
+  observations: readonly Observation[],
+  facts: RuleFacts,
+): Share {
+  const { decision } = counted;
+  const outcomes = control.processes.map((name) => outcomeIn(name, decision));
+  const through = isStopped(decision) ? [] : decision.findings;
+  const findings = isAboutAllRules(control)
+    ? through
+    : through.filter(({ rule }) => control.codes.includes(rule));
+  const own = observations.reduce(plus, NO_FIGURES);
+  const isConcerned = outcomes.some((outcome) => outcome !== 'unconcerned');
+  const isUnjudged = own.judged === 0 && !isStopped(decision);
+  return {
+    observations,
+    outcomes,
+    // An object or a denial counts once, however many rules and processes of the control saw it.
+    figures: {
+      judged: isConcerned
+        ? decision.evaluated.objects
+        : Math.min(own.judged, distinctObjects(counted, observations, facts)),
+      denials: Number(own.denials > 0 || outcomes.includes('denied')),
+      waivers: isAboutAllRules(control) ? findings.filter(isWaived).length : own.waivers,
+      letThrough: own.letThrough + Number(outcomes.includes('missed')),
+    },
+    // An exemption is not signed, so its findings count as let through. The control names it, to explain that gap.
+    exemptions: findings.length === 0 ? [] : exemptionsIn(findings),
+    unjudged: isUnjudged ? observations.filter(({ subjects }) => subjects > 0).map(({ code }) => code) : [],
+  };
+}
+
+function distinctObjects(
+  counted: CountedDecision,
+  observations: readonly Observation[],
+  facts: RuleFacts,
+): number {
+  const judging = observations.filter(({ judged }) => judged > 0);
+  if (judging.length < 2) return judging[0]?.judged ?? 0;
+  const codes = judging.map(({ code }) => code);
+  return Math.max(subjectsOf(counted, codes, facts), ...judging.map(({ judged }) => judged));
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// The first of two readings of a ledger. It finds everything that must be known before a record can be counted.
+import { digestOfStatement } from '../../engine/record/revocation.ts';
+import type { Given } from '../ledger/given.ts';
+import { checksOf } from '../ledger/held.ts';
+import { type Recorded, recordedOf } from '../ledger/recorded.ts';
+import type { DeliveryEntry, LedgerView, Span } from '../ledger/scan.ts';
+import { noRules, noteRules, type RecordedRules } from '../rules/recorded.ts';
+import type { RecordState } from './counter.ts';
+
+/** The records that a report is about. */
+export interface Selection {
+  readonly span: Span;
+  readonly given: Given;
+  /** Whether the report is about an environment. Records without one are asked about with undefined. */
+  readonly isAsked: (environment: string | undefined) => boolean;
+}
+
+export interface Survey {
+  readonly decisions: number;
+  /** The environments of the records, in the order of their first records. */
+  readonly environments: ReadonlySet<string | undefined>;
+  readonly rules: RecordedRules;
+  readonly deliveries: readonly DeliveryEntry[];
+  /** Verifies a record. Only a valid record of the same environment can revoke it. */
+  stateOf(record: Recorded): RecordState;
+}
+
+/** Rejects as `LedgerView.scan` does */
+export async function surveyOf(ledger: LedgerView, { span, given, isAsked }: Selection): Promise<Survey> {
+  const [environments, revoked, rules] = [new Set<string | undefined>(), new Set<string>(), noRules()];
+  const keyOf = (environment: string | undefined, digest: string): string =>
+    JSON.stringify([environment, digest]);
+  // A verdict other than allow is not a fault, because a denial is evidence too.
+  const isValid = (record: Recorded): boolean =>
+    checksOf(record, given).every(({ name, holds }) => holds || name === 'decision');
+  let decisions = 0;
+  const deliveries = await ledger.scan(span, async (stored) => {
+    const { scope, previous } = stored.decision;
+    if (!isAsked(scope.environment)) return;
+    decisions++;
+    environments.add(scope.environment);
+    noteRules(rules, stored.decision);
+    if (previous?.relation === 'revokes' && isValid(await recordedOf(ledger, stored)))
+      revoked.add(keyOf(scope.environment, previous.digest.sha256));
+  });
+  function stateOf(record: Recorded): RecordState {
+    if (!isValid(record)) return 'invalid';
+    const isRevoked =
+      revoked.size > 0 &&
+      revoked.has(keyOf(record.decision.scope.environment, digestOfStatement(record.statement)));
+    return isRevoked ? 'revoked' : 'valid';
+  }
+  return { decisions, environments, rules, deliveries, stateOf };
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads a whole ledger without keeping its records, so that a report needs the same memory for a year as for a day.
+import { AttestError, openReader, type Row, type Rows, type SigstoreBundle } from '../../attest/index.ts';
+import { at } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import { DELIVERY_TYPES, setsIn } from '../../engine/record/delivery.ts';
+import type { FindList } from '../../engine/record/listing.ts';
+import { type DecisionPredicate, isDecisionType, readDecision } from '../../engine/record/predicate.ts';
+import { listsIn } from '../../project/ledger/lists.ts';
+import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
+import type { Delivered } from './delivered.ts';
+import { type Believed, bundleOf } from './ended.ts';
+
+/** A period of time; its end is not included. */
+export interface Span {
+  readonly from: Date;
+  readonly to: Date;
+}
+
+/** A decision as the ledger stores it. Its signature has not been verified. */
+export interface Stored {
+  readonly row: Row;
+  readonly decision: DecisionPredicate;
+}
+
+/** The entry of an `applied/v1` with its sets, or of a coverage gap, which has none. */
+export interface DeliveryEntry {
+  readonly entry: number;
+  readonly sets: readonly string[];
+}
+
+/** Is told how many entries have been read. */
+export type OnProgress = (progress: { readonly done: number; readonly total: number }) => void;
+
+/** The entries that a ledger had when it was opened. Its functions reject with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT */
+export interface LedgerView {
+  readonly size: number;
+  readonly lists: FindList;
+  /**
+   * Visits the decisions of a period in the order of the ledger. That order is not the order of their times, because a spool may be
+   * drained late. So all entries are read. Also rejects with {EngineError} RECORD_SHAPE
+   */
+  scan(span: Span, visit: (stored: Stored) => void | Promise<void>): Promise<readonly DeliveryEntry[]>;
+  /** The row of an entry that a scan has visited. */
+  row(entry: number): Promise<Row>;
+  bundle(row: Row): Promise<SigstoreBundle>;
+  /** All coverage gaps among these entries, and the `applied/v1` statements about these sets. */
+  delivered(entries: readonly DeliveryEntry[], sets: ReadonlySet<string>): Promise<readonly Delivered[]>;
+}
+
+const ROWS_AT_ONCE = 512;
+
+/**
+ * Opens a ledger, and closes it when the work is done.
+ * @param believed the keys that the records will be proved with; undefined if nobody verifies them
+ * @param onProgress `done` counts on from scan to scan, and `total` is the size of the ledger
+ */
+export async function withLedger<T>(
+  place: LedgerPlace,
+  believed: Believed | undefined,
+  work: (ledger: LedgerView) => Promise<T>,
+  onProgress?: OnProgress,
+): Promise<T> {
+  const rows = await openRows(place);
+  try {
+    const reader = await openReader(rows);
+    // The checkpoint is read first: entries that are added meanwhile make the ledger longer, never shorter.
+    const signed = (await reader.newest())?.size ?? 0;
+    const size = await rows.size();
+    if (size < signed) throw lost(`it has ${size} entries, and its newest checkpoint covers ${signed}`);
+    const removedBy = await reader.removedBy();
+    let done = 0;
+    async function* all(): AsyncGenerator<Row> {
+      for (let first = 0; first < size; first += ROWS_AT_ONCE) {
+        const end = Math.min(size, first + ROWS_AT_ONCE);
+        yield* await wholeStretch(rows, [first, end], removedBy);
+        done += end - first;
+        onProgress?.({ done, total: size });
+      }
+    }
+    const ledger: LedgerView = {
+      size,
+      lists: listsIn(place.state),
+      scan: (span, visit) => scan(all(), span, visit),
+      row: (entry) => rowAt(rows, entry),
+      bundle: (row) => bundleOf(reader, row, believed),
+      delivered: (entries, sets) => deliveredAmong(ledger, entries, sets),
+    };
+    return await work(ledger);
+  } finally {
+    await rows.close();
+  }
+}
+
+async function scan(
+  rows: AsyncIterable<Row>,
+  { from, to }: Span,
+  visit: Parameters<LedgerView['scan']>[1],
+): Promise<readonly DeliveryEntry[]> {
+  const others: DeliveryEntry[] = [];
+  for await (const row of rows) {
+    const statement = parsed(row.payload);
+    const type = at(statement, 'predicateType');
+    if (type === DELIVERY_TYPES.applied || type === DELIVERY_TYPES['coverage-gap'])
+      others.push({ entry: row.number, sets: setsIn(statement) });
+    const decision = isDecisionType(type) ? readDecision(row.payload) : undefined;
+    const time = Date.parse(decision?.time ?? '');
+    if (decision !== undefined && time >= from.getTime() && time < to.getTime())
+      await visit({ row, decision });
+  }
+  return others;
+}
+
+async function deliveredAmong(
+  ledger: LedgerView,
+  entries: readonly DeliveryEntry[],
+  wanted: ReadonlySet<string>,
+): Promise<readonly Delivered[]> {
+  const delivered: Delivered[] = [];
+  for (const { entry } of entries.filter(({ sets }) => sets.every((set) => wanted.has(set)))) {
+    const row = await ledger.row(entry);
+    delivered.push({ index: entry, statement: parsed(row.payload), bundle: await ledger.bundle(row) });
+  }
+  return delivered;
+}
+
+async function rowAt(rows: Rows, entry: number): Promise<Row> {
+  const [row] = await rows.entries(entry, entry + 1);
+  if (row !== undefined) return row;
+  throw new AttestError('LEDGER_UNAVAILABLE', `entry ${entry} was removed while it was read`, {
+    hint: 'make the report again',
+  });
+}
+
+/** Undefined if the bytes are not JSON. */
+export function parsed(statement: Uint8Array): unknown {
+  try {
+    return parseJson(Buffer.from(statement).toString('utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** All rows of a stretch. A deleted row must not look like one that never existed, unless a rule of retention removed it. */
+async function wholeStretch(
+  rows: Rows,
+  [from, to]: readonly [number, number],
+  removedBy: (index: number) => string | undefined,
+): Promise<readonly Row[]> {
+  const found = await rows.entries(from, to);
+  const numbers = new Set(found.map(({ number }) => number));
+  for (let number = from; number < to; number++)
+    if (!numbers.has(number) && removedBy(number) === undefined) throw lost(`entry ${number} was deleted`);
+  return found;
+}
+
+const lost = (what: string): AttestError =>
+  new AttestError('LEDGER_CORRUPT', `the ledger is damaged: ${what}`, {
+    hint: 'countersign records verify lists everything that is missing; restore the ledger from a backup',
+  });
