@@ -111,6 +111,7 @@ the webhook requires the record of an allowed check:
 approve a change as "security": 1 of carol (key)
     no valid key or login for this: bob
     countersign approve PATH… --role security --env production --key FILE
+    countersign reject PATH… --role security --reason TEXT --env production --key FILE
 approve a waiver that somebody else requested: 1 of carol (key)
     no valid key or login for this: bob
     countersign waive RULE --object ID --reason TEXT --ticket ID --expires 7d --env production --key FILE

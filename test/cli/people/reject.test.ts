@@ -42,7 +42,7 @@ it('a rejection denies an approved set until its signer revokes it', async () =>
   const file = shop.path('signed/no.json');
   const rejection = await shop.as(
     'bob',
-    ['reject', allowed, ...ENV, '--reason', 'opens port 22', '--out', file],
+    ['reject', shop.path('deploy'), ...ENV, '--reason', 'opens port 22', '--out', file],
     '11:00:00',
   );
   expect(rejection).toMatchObject({

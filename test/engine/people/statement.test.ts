@@ -28,7 +28,7 @@ describe('a statement', () => {
       readdirSync('docs/schemas').filter((name) =>
         STATEMENT_KINDS.some((kind) => name === `${kind}-v1.json`),
       ),
-    ).toHaveLength(8);
+    ).toHaveLength(9);
     for (const kind of STATEMENT_KINDS) {
       const schema = JSON.parse(readFileSync(`docs/schemas/${kind}-v1.json`, 'utf8'));
       expect([schema.$id, schema.properties.predicateType.const, schema.additionalProperties]).toEqual([
