@@ -37,7 +37,7 @@ export function narrowed(scope: Scope, environment: string | undefined): Scope {
 
 /** Whether a visitor may read one decision. Outside its scope, a job may read the decisions that a token with its subject asked for. */
 export function mayRead(
-  { scope, job }: Visitor,
+  { scope, job }: Pick<Visitor, 'scope' | 'job'>,
   decision: Pick<DecisionPredicate, 'scope' | 'evidence'>,
 ): boolean {
   if (sees(scope, decision.scope.environment)) return true;
