@@ -17,6 +17,7 @@ import type { Gauges } from './gauges.ts';
 import { openServingInventory } from './inventory/index.ts';
 import { openLineages } from './lineage/index.ts';
 import { openPlacing } from './placing/index.ts';
+import type { Protection } from './policies/protection.ts';
 import type { Loading } from './policies/serving.ts';
 import { keepPolicies } from './recording/kept.ts';
 import type { WebhookSettings } from './settings.ts';
@@ -27,11 +28,13 @@ export interface JudgesFrame {
   readonly gauges: Gauges;
   readonly registration: DeliveriesFrame['registration'];
   /** Called when new policies are in use everywhere. */
-  readonly onUse: (parts: JudgeParts) => void;
+  readonly onUse: (parts: JudgeParts, protection: Protection | undefined) => void;
+  readonly onPublished?: DeliveriesFrame['onPublished'];
 }
 
 /** Opens the threads and watches that judging needs. They have no policies until `use` is called. */
-export function openJudges(settings: WebhookSettings, { keeper, gauges, registration, onUse }: JudgesFrame) {
+export function openJudges(settings: WebhookSettings, frame: JudgesFrame) {
+  const { keeper, gauges, registration, onUse, onPublished } = frame;
   const { connection } = settings;
   const { toolchain, version, opa } = settings.judge.installation;
   const [{ log }, { now }, engine] = [settings.reports, settings.system, { version, opa }];
@@ -44,7 +47,7 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, registra
   const claims = openClaims(prepared, now);
   const placing = openPlacing(connection, log);
   const lineages = connection && openLineages(connection.api, log);
-  const deliveries = openDeliveries(settings, { gauges, registration, place: placing.place });
+  const deliveries = openDeliveries(settings, { gauges, registration, place: placing.place, onPublished });
   const inventory = openServingInventory({ api: connection?.api, gauges, log, now });
   const audit =
     settings.audit &&
@@ -75,7 +78,7 @@ export function openJudges(settings: WebhookSettings, { keeper, gauges, registra
     readers?.use(parts);
     // If this fails, the threads judge everything, with the trust settings that belong to their policies.
     direct.use(parts);
-    onUse(parts);
+    onUse(parts, protection);
     await deliveries.use(protection);
   };
   const use: Loading['use'] = (parts, asked, sets, protection) =>

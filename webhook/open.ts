@@ -3,14 +3,19 @@
 
 import { openKeeper } from '../attest/inputs/index.ts';
 import type { JudgeParts } from '../engine/review/packed.ts';
+import type { Found } from '../project/project.ts';
 import { uuidv7 } from '../project/uuid.ts';
+import { recordAndRead } from './checking/service.ts';
+import type { TlsIdentity } from './connections/https.ts';
 import { openCoverage } from './coverage/index.ts';
 import { openGauges } from './gauges.ts';
+import type { Inside, InsideSubject } from './inside.ts';
 import { openJudges } from './judges.ts';
 import { failureEvent } from './log.ts';
 import { publishLags } from './monitoring/lags.ts';
 import { followPolicies } from './monitoring/policies.ts';
 import { judgeLoader } from './policies/judge.ts';
+import type { Protection } from './policies/protection.ts';
 import { keepFresh } from './policies/roots.ts';
 import { openPolicies, type ServingPolicies } from './policies/serving.ts';
 import { keepReading } from './policies/signed.ts';
@@ -30,6 +35,7 @@ export interface OpenWebhook {
   readonly ca: string;
   /** Reads statements and record sources now, and records what is due. The server also does this by itself every few seconds. */
   catchUp(): Promise<void>;
+  readonly inside: Inside;
   /** Finishes open requests, and closes the ledger and the threads. */
   close(): Promise<void>;
 }
@@ -61,15 +67,21 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const gauges = openGauges();
   const inUse = followPolicies(gauges, now);
   const registration = openRegistration(settings);
-  const onUse = (parts: JudgeParts): void => {
+  const seen: { found?: Found | undefined; tls?: TlsIdentity; pages?: string } = {};
+  let tell: (subject: InsideSubject) => void = () => undefined;
+  const onUse = (parts: JudgeParts, protection: Protection | undefined): void => {
     inUse.use(parts);
     registration.use(parts);
+    const isNew = protection?.found !== seen.found;
+    seen.found = protection?.found;
+    tell(isNew ? 'project' : 'statements');
   };
   const { use, checks, readers, audit, deliveries, ...judges } = openJudges(settings, {
     keeper,
     gauges,
     registration,
     onUse,
+    onPublished: () => tell('statements'),
   });
   closing.push(judges.close, () => keeper.close());
   const loading = {
@@ -106,6 +118,10 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     port: settings.port,
     renew: registration.certify,
     tls: { key: certificate.key, cert: certificate.cert, caCert: certificate.caCert },
+    onCertificate: (tls) => {
+      seen.tls = tls;
+      tell('certificate');
+    },
     ...judges.admission,
     gauges,
     monitoring: {
@@ -158,5 +174,21 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     await policies.reread();
     await deliveries.catchUp();
   };
-  return { url: server.url, ca: certificate.caCert, catchUp };
+  const inside: Inside = {
+    found: () => seen.found,
+    certificate: () => seen.tls ?? { key: certificate.key, cert: certificate.cert },
+    vitals: server.vitals,
+    published: deliveries.published,
+    sets: deliveries.sets,
+    recordKey: publicKey,
+    record: (statement) => recordAndRead({ statement, lists: [] }, { place: ledger, recording, keeper }),
+    reread: () => catchUp().catch((error: unknown) => log(failureEvent(error, { about: 'statements' }))),
+    follow: (listener) => {
+      tell = listener;
+    },
+    linkTo: (url) => {
+      seen.pages = url;
+    },
+  };
+  return { url: server.url, ca: certificate.caCert, catchUp, inside };
 }

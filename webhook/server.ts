@@ -11,9 +11,11 @@ import type { Readers } from './connections/readers.ts';
 import { watch } from './connections/traffic.ts';
 import { type Gauges, openGauges } from './gauges.ts';
 import { checkBounds, DEFAULT_LIMITS, type Limits } from './limits.ts';
-import { failureEvent, type Log, policiesEvent } from './log.ts';
+import { failureEvent, failureOf, type Log, policiesEvent } from './log.ts';
 import { type Metrics, openMetrics } from './metrics.ts';
 import { type Monitoring, type MonitoringSettings, startMonitoring } from './monitoring/monitoring.ts';
+import { openRecent } from './monitoring/recent.ts';
+import { readGauges, type Vitals } from './monitoring/vitals.ts';
 import { answerBroken } from './reply.ts';
 import { createRoutes } from './routes.ts';
 
@@ -57,6 +59,8 @@ export interface ServerOptions extends Admission {
   readonly gauges?: Gauges;
   /** Switches on the probes of the storage, Kubernetes events and traces. */
   readonly monitoring?: MonitoringSettings;
+  /** Called after the certificate was replaced. */
+  readonly onCertificate?: (tls: TlsIdentity) => void;
   readonly metricsToken?: string;
   readonly limits?: Partial<Limits>;
   /** The memory limit of the process in bytes; 0 or absent if there is none. */
@@ -70,6 +74,7 @@ export interface WebhookServer {
   readonly port: number;
   /** Replaces the certificate for new connections. Open connections continue. */
   useCertificate(tls: ServedIdentity): void;
+  vitals(): Vitals;
   /**
    * Stops the server: `/readyz` fails, new connections are refused, open requests are finished, the remaining connections are closed and
    * `release` is called. Resolves at the end. Further calls return the same promise.
@@ -95,6 +100,8 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     withdrawn: false,
     refresh: undefined,
   };
+  const recent = openRecent();
+  let refreshFailure: string | undefined;
   let monitoring: Monitoring | undefined;
   const notStarted = (): readonly string[] => [
     ...(state.draining ? ['draining'] : []),
@@ -108,7 +115,11 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   ];
   const endpoint = openEndpoint({
     admission: counted(o, metrics, () => monitoring?.health),
-    onAnswered: (answered) => monitoring?.answered(answered),
+    onAnswered: (answered) => {
+      const { arrivedMs, answeredMs, outcome } = answered;
+      recent.add(answeredMs, answeredMs - arrivedMs, outcome.verdict === 'error');
+      monitoring?.answered(answered);
+    },
     limits,
     metrics,
     log: o.log,
@@ -170,6 +181,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     replaceCertificate(server, { key, cert });
     o.readers?.useCertificate({ key, cert });
     monitoring?.useCertificate(tls);
+    o.onCertificate?.({ key, cert });
     o.log({ level: 'info', event: 'certificate' });
   };
   const renewal = setInterval(() => void renew(), limits.renewIntervalMs).unref();
@@ -183,6 +195,14 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     url,
     port,
     useCertificate,
+    vitals: () => ({
+      notReady: notReady(),
+      troubles: troubles(),
+      admissions: recent.read(performance.now()),
+      growth: o.growth?.(),
+      refreshFailure,
+      gauges: readGauges(gauges),
+    }),
     stop: () => {
       stopped ??= drain();
       return stopped;
@@ -221,9 +241,11 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     try {
       await o.refresh.run();
       monitoring?.policiesLoaded();
+      refreshFailure = undefined;
       metrics.refresh('loaded');
       o.log({ level: 'info', event: 'policies', result: 'loaded' });
     } catch (error) {
+      refreshFailure = failureOf(error).message;
       metrics.refresh('failed');
       o.log(policiesEvent(error, o.refresh.hasGood()));
     }

@@ -24,19 +24,30 @@ export const CONNECTION_FLAGS: Flags = {
 /** Whether the flags name a way to the API server. */
 export const isConnected = (args: Args): boolean => args.has('in-cluster') || args.has('kubeconfig');
 
+/** The kubeconfig or service account that the flags name. Undefined if they name none. @throws {UsageError} */
+export function contextOf(
+  args: Args,
+): { inCluster?: true; kubeconfig?: string; context?: string } | undefined {
+  if (!isConnected(args)) return undefined;
+  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
+  if (kubeconfig !== undefined && args.has('in-cluster'))
+    throw new UsageError('--in-cluster and --kubeconfig exclude each other', 'use one of them');
+  return {
+    ...(kubeconfig === undefined ? { inCluster: true } : { kubeconfig }),
+    ...(context === undefined ? {} : { context }),
+  };
+}
+
 /**
  * Opens the way to the API server. Undefined if the flags name none.
  * Rejects with {UsageError} | {WebhookError} CLUSTER_CONFIG
  */
 export async function connectionOf(args: Args, io: Io): Promise<Connection | undefined> {
-  if (!isConnected(args)) return undefined;
-  const [kubeconfig, context] = [args.text('kubeconfig'), args.text('context')];
-  if (kubeconfig !== undefined && args.has('in-cluster'))
-    throw new UsageError('--in-cluster and --kubeconfig exclude each other', 'use one of them');
+  const context = contextOf(args);
+  if (context === undefined) return undefined;
   const { openClusterApi } = await import('../../webhook/index.ts');
   const api = await openClusterApi({
-    ...(kubeconfig === undefined ? { inCluster: true } : { kubeconfig }),
-    ...(context === undefined ? {} : { context }),
+    ...context,
     env: io.env,
     isInteractive: false,
     now: io.now,

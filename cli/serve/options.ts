@@ -9,17 +9,23 @@ import type { Io } from '../io.ts';
 export const DEFAULT_LISTEN = '127.0.0.1:8443';
 export const DEFAULT_THREADS = 4;
 
+/** Reads `HOST:PORT`. Undefined if the text has another form. */
+export function hostAndPort(text: string): { host: string; port: number } | undefined {
+  const match = /^(?:\[([0-9a-f:]+)\]|([^:]+)):(\d{1,5})$/i.exec(text);
+  const port = Number(match?.[3]);
+  return match === null || port > 65_535 ? undefined : { host: match[1] ?? match[2] ?? '', port };
+}
+
 /** Where to listen. @throws {UsageError} */
 export function listenOf(args: Args): { host: string; port: number } {
   const text = args.text('listen') ?? DEFAULT_LISTEN;
-  const match = /^(?:\[([0-9a-f:]+)\]|([^:]+)):(\d{1,5})$/i.exec(text);
-  const port = Number(match?.[3]);
-  if (match === null || port > 65_535)
+  const place = hostAndPort(text);
+  if (place === undefined)
     throw new UsageError(
       `--listen ${JSON.stringify(text)} must be HOST:PORT`,
       `for example ${DEFAULT_LISTEN}`,
     );
-  return { host: match[1] ?? match[2] ?? '', port };
+  return place;
 }
 
 const MAX_DRAIN_SECONDS = 3_600;

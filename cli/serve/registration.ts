@@ -143,6 +143,7 @@ export const NOT_PRINTED: ReadonlySet<string> = new Set([
   ...['listen', 'refresh', 'follow', 'key', 'metrics-token-file', 'threads', 'readers', 'drain-delay'],
   ...['register', 'ca-overlap', 'ledger', 'publish', 'warn'],
   ...['publish-every', 'key-password-file', 'audit-every', 'audit-without'],
+  ...['ui-listen', 'ui-url', 'ui-cert', 'ui-key', 'ui-behind-proxy', 'ui-secret-file'],
 ]);
 
 /** The server whose configuration is printed. */

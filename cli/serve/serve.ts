@@ -38,6 +38,7 @@ import {
 import { PUBLISH_FLAGS, publishingOf } from './publishing.ts';
 import { NOT_PRINTED, namesOf, printManifest, REGISTRATION_FLAGS, registrationOf } from './registration.ts';
 import { following, openReleased, RELEASED_FLAGS, type Released } from './released.ts';
+import { pagesOf, startPages, UI_FLAGS } from './ui.ts';
 
 export const serve: Verb = {
   name: 'serve',
@@ -114,6 +115,7 @@ export const serve: Verb = {
       help: 'namespace that this server runs in, which the webhook leaves out (default countersign; with --url none)',
     },
     ...CONNECTION_FLAGS,
+    ...UI_FLAGS,
     ...AUDIT_FLAGS,
     ...POSTGRES_FLAG,
     ...PUBLISH_FLAGS,
@@ -173,6 +175,7 @@ async function startAndWait(
   const installation = findInstallation();
   const { host, port } = listenOf(args);
   const system = hostOf(io);
+  const pages = await pagesOf(args, found);
   const { openWebhook } = await import('../../webhook/index.ts');
   let stopped: Promise<void> = Promise.resolve();
   const server = await openWebhook({
@@ -185,7 +188,7 @@ async function startAndWait(
     ledger,
     key: async () =>
       args.has('key') ? openKey(keyRequest(args), io) : keyOf(stateKey(ledger.state, system)),
-    names: await namesOf(args),
+    names: [...(await namesOf(args)), ...(pages?.exposure.names ?? [])],
     registration: await registrationOf(args),
     threads: threadsOf(args),
     readers: readersOf(args, io),
@@ -201,9 +204,18 @@ async function startAndWait(
       stopped = new Promise<void>((stop) => io.onStop(stop));
     },
   });
-  io.out(`listening on ${server.url}\n`);
+  const { inside } = server;
+  const ui =
+    pages &&
+    (await startPages(args, { ...pages, inside, found, place: ledger, installation }, io).catch(
+      async (error: unknown) => {
+        await server.close();
+        throw error;
+      },
+    ));
+  io.out(`listening on ${server.url}\n${ui?.lines ?? ''}`);
   await stopped;
-  await server.close();
+  await Promise.all([ui?.close(), server.close()]);
   return 0;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The contracts between the parts of the site: visitors, routes, addresses, and the shared views of ledger and statements.
+export type { SiteAddress } from './address.ts';
 export { ADDRESSES, type DecisionsQuery, withQuery } from './addresses.ts';
 export type { Change, ChangeDetail, Changes, ClusterTimeline, Stage, Step } from './changes.ts';
 export { notFound, UI_STATUS, UiError, type UiErrorCode } from './error.ts';

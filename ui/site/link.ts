@@ -2,6 +2,7 @@
 // What the pages ask of the server that they belong to. The answers cross a thread, so they are plain values.
 import type { ApprovedSet } from '../../engine/approved/set.ts';
 import type { StatementFile } from '../../engine/people/index.ts';
+import type { SignList } from '../../reports/packs/sealed.ts';
 
 /** One part of the guard and its state. */
 export interface HealthCheck {
@@ -39,6 +40,8 @@ export interface ServerLink {
   approvedSet(record: string): Promise<ApprovedSet | undefined>;
   /** The public keys (SPKI DER) that sign this server's records. */
   recordKeys(): Promise<readonly Uint8Array[]>;
+  /** Signs the list of a report's files with the key for records, and adds it to the ledger. Rejects with {AttestError} KEY_… | LEDGER_… */
+  readonly signReport: SignList;
   /** Makes the server read signed statements again, so that a new one counts at once. */
   reread(): Promise<void>;
 }

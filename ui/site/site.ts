@@ -35,8 +35,12 @@ export interface Sources {
   readonly server?: ServerLink;
   /** The flags for reaching registries. Absent: only the Project's settings apply. */
   readonly registry?: Pick<RegistrySettings, 'plainHttp' | 'privateHosts' | 'tokenServices'>;
+  /** The values of `--policy`. */
+  readonly policies?: readonly string[];
   /** Absent if no cluster is configured. */
   readonly cluster?: ClusterApi;
+  /** The value of `--cluster`. */
+  readonly clusterName?: string;
 }
 
 /** The sources, and the views of them that sections share. */

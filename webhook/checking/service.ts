@@ -89,7 +89,7 @@ export function openChecks<Check>(
  * Records a statement and reads its record back, with its proof. Rejects with {AttestError} LEDGER_UNAVAILABLE if the statement went to
  * the spool, because an answer requires a record with a proof. Rejects also with the errors of the recorder and the ledger.
  */
-async function recordAndRead(
+export async function recordAndRead(
   { statement, lists, kept }: Recordable,
   { place, recording, keeper }: Records,
 ): Promise<SigstoreBundle> {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { createServer, type Server } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Server as NetServer } from 'node:net';
 import { WebhookError } from '../error.ts';
 import type { Limits } from '../limits.ts';
 
@@ -45,12 +45,12 @@ export function replaceCertificate(server: Server, { key, cert }: TlsIdentity): 
 }
 
 /** Opens the port and resolves with its number. Rejects with {WebhookError} LISTEN_FAILED */
-export function listen(server: Server, host: string, port: number): Promise<number> {
+export function listen(server: NetServer, host: string, port: number, flag = '--listen'): Promise<number> {
   return new Promise((resolve, reject) => {
     const onError = (cause: NodeJS.ErrnoException): void => {
       const message = `cannot listen on ${JSON.stringify(`${host}:${port}`)}: ${cause.code ?? cause.message}`;
       reject(
-        new WebhookError('LISTEN_FAILED', message, { hint: 'choose a free HOST:PORT with --listen', cause }),
+        new WebhookError('LISTEN_FAILED', message, { hint: `choose a free HOST:PORT with ${flag}`, cause }),
       );
     };
     server.once('error', onError);

@@ -4,7 +4,7 @@
 // - approved.ts prepares the verified bundles of the record sources.
 // - guard.ts holds the watches and the loop. timekeeper.ts and journal.ts keep the timelines, which following.ts reads from the ledger.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Approvals } from '../../engine/approved/set.ts';
+import type { Approvals, ApprovedSet } from '../../engine/approved/set.ts';
 import { partsOf } from '../../engine/delivery/ids.ts';
 import type { StatementFile } from '../../engine/people/index.ts';
 import type { Admission } from '../admission/handler.ts';
@@ -29,6 +29,8 @@ export interface Deliveries {
   use(protection: Protection | undefined): Promise<void>;
   /** The signed statements that the record sources hold. */
   published(): readonly StatementFile[];
+  /** The change bundles that the record sources hold. */
+  sets(): readonly ApprovedSet[];
   /** Begins to keep the timelines. Resolves when they have been read, or when that takes long. */
   start(ledger: OpenLedger, onStatements: () => void): Promise<void>;
   /** Reads the record sources now, and records what is due. */
@@ -41,6 +43,8 @@ export interface DeliveriesFrame {
   readonly gauges: Gauges;
   readonly place: Placing['place'];
   readonly registration: Pick<Registration, 'useKinds' | 'isSent'>;
+  /** Called when the statements or the bundles of the record sources have changed. */
+  readonly onPublished?: (() => void) | undefined;
 }
 
 /** The longest wait for the first reading. Until it ends, the server denies deliverers, but replaces pods. */
@@ -48,7 +52,7 @@ const FIRST_MS = 30_000;
 
 export function openDeliveries(
   settings: WebhookSettings,
-  { gauges, place, registration }: DeliveriesFrame,
+  { gauges, place, registration, onPublished }: DeliveriesFrame,
 ): Deliveries {
   const [{ log }, { now }, api] = [settings.reports, settings.system, settings.connection?.api];
   const catalogues = openCatalogues(settings.judge.installation.toolchain);
@@ -57,6 +61,7 @@ export function openDeliveries(
   let isAsked = false;
   let started: { readonly ledger: OpenLedger; readonly onStatements: () => void } | undefined;
   let guard: Guard | undefined;
+  let sets: readonly ApprovedSet[] = [];
   const arrived = logArrivals(log);
   const sources = openRecordSources({
     ...{
@@ -67,11 +72,16 @@ export function openDeliveries(
       gauges,
       now,
     },
-    onStatements: () => started?.onStatements(),
+    onStatements: () => {
+      started?.onStatements();
+      onPublished?.();
+    },
     onChange: async (approvals) => {
       registration.useKinds(kindsOf(approvals));
       await catalogues.use(approvals, protection === undefined ? [] : protectedBy(protection));
       arrived(approvals.sets);
+      sets = approvals.sets;
+      onPublished?.();
     },
   });
   gauges.publish('incomplete_sets', () => guard?.incomplete());
@@ -95,6 +105,7 @@ export function openDeliveries(
 
   return {
     published: sources.statements,
+    sets: () => sets,
     async deliver(body, placement) {
       const current = protection;
       if (current === undefined || !isAsked) return undefined;

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// The flags with which a server also serves its pages.
+import { readSource } from '../../project/files/read.ts';
+import type { Found } from '../../project/project.ts';
+import type { Exposure, RunningUi, UiSettings } from '../../ui/index.ts';
+import type { Args, Flags } from '../args.ts';
+import { UsageError } from '../exit.ts';
+import { bundleSettings } from '../flags/bundles.ts';
+import { type Io, logOf } from '../io.ts';
+import { contextOf } from './cluster.ts';
+import { hostAndPort, listenOf } from './options.ts';
+
+export const UI_FLAGS: Flags = {
+  'ui-listen': {
+    value: '[HOST:]PORT',
+    help: 'also serve the pages, on this port (default host 127.0.0.1; other machines require a login in the Project)',
+  },
+  'ui-url': {
+    value: 'URL',
+    needs: ['ui-listen'],
+    help: 'address of the pages in browsers, for logins and for links in denials',
+  },
+  'ui-cert': {
+    value: 'FILE',
+    needs: ['ui-key'],
+    help: "certificate (PEM) of the pages, read again when it changes (default: none on loopback, else the webhook's)",
+  },
+  'ui-key': { value: 'FILE', needs: ['ui-cert'], help: 'private key (PEM) of that certificate' },
+  'ui-behind-proxy': {
+    needs: ['ui-url'],
+    excludes: ['ui-cert'],
+    help: 'serve the pages as plain HTTP, because a proxy in front ends TLS',
+  },
+  'ui-secret-file': {
+    value: 'FILE',
+    needs: ['ui-listen'],
+    help: 'file with the secret of sessions, the same for all replicas (default: sessions end with the server)',
+  },
+};
+
+/** The checked settings of the pages. */
+export interface Pages {
+  readonly exposure: Exposure;
+  readonly secret: string | undefined;
+}
+
+/** Reads the flags of the pages. Undefined if the server has none. Rejects with {UsageError} */
+export async function pagesOf(args: Args, found: Found | undefined): Promise<Pages | undefined> {
+  const [text, cert, key] = [args.text('ui-listen'), args.text('ui-cert'), args.text('ui-key')];
+  if (text === undefined) {
+    if (cert === undefined) return undefined;
+    throw new UsageError(
+      '--ui-cert has no effect without --ui-listen',
+      'add --ui-listen, or leave out --ui-cert and --ui-key',
+    );
+  }
+  const place = hostAndPort(text.replace(/^:?(\d+)$/, '127.0.0.1:$1'));
+  if (place === undefined)
+    throw new UsageError(`--ui-listen ${JSON.stringify(text)} must be PORT or HOST:PORT`, 'for example 8080');
+  if (place.port !== 0 && place.port === listenOf(args).port)
+    throw new UsageError(
+      `--ui-listen names port ${place.port}, which is the port for admissions`,
+      'give the pages a port of their own',
+    );
+  const { exposureOf, hasLogin } = await import('../../ui/index.ts');
+  const certificate = cert === undefined || key === undefined ? undefined : { cert, key };
+  const settings = {
+    ...place,
+    certificate,
+    url: args.text('ui-url'),
+    isBehindProxy: args.has('ui-behind-proxy'),
+  };
+  return { exposure: exposureOf(settings, hasLogin(found)), secret: secretOf(args) };
+}
+
+function secretOf(args: Args): string | undefined {
+  const file = args.text('ui-secret-file');
+  if (file === undefined) return undefined;
+  const secret = Buffer.from(readSource(file).bytes).toString('latin1').trim();
+  if (secret.length >= 32) return secret;
+  throw new UsageError(
+    `${JSON.stringify(file)} must hold a secret of at least 32 characters`,
+    'openssl rand -hex 32 prints one',
+  );
+}
+
+/** The line with which the operator opens the pages without a login. */
+const oneTimeLine = (address: string): string => `open once: ${address}\n`;
+
+/** Starts the pages of a running server. `lines` tell the operator where they are. */
+export async function startPages(
+  args: Args,
+  settings: Pages & Pick<UiSettings, 'inside' | 'found' | 'place' | 'installation'>,
+  io: Io,
+): Promise<RunningUi & { readonly lines: string }> {
+  const { startUi, hasLogin, CALLBACK_PATH } = await import('../../ui/index.ts');
+  const log = logOf(io);
+  const { plainHttp, privateHosts, tokenServices = [] } = bundleSettings(args, io);
+  const clusterName = args.text('cluster');
+  const ui = await startUi({
+    ...settings,
+    host: io,
+    flags: {
+      registry: { plainHttp, privateHosts, tokenServices },
+      policies: args.list('policy'),
+      ...(clusterName === undefined ? {} : { clusterName }),
+    },
+    memory: io.memory,
+    cluster: contextOf(args),
+    webhookHost: listenOf(args).host,
+    log,
+    showOneTime: (address) => {
+      try {
+        (io.outOrThrow ?? io.out)(oneTimeLine(address));
+      } catch {
+        // Nobody reads standard output any more, and that must not end the webhook.
+      }
+    },
+  });
+  const { url, port, oneTimeAddress } = ui;
+  const login = hasLogin(settings.found) ? { redirectUri: url + CALLBACK_PATH } : {};
+  log({ level: 'info', event: 'ui', message: 'the pages answer', url, port, ...login });
+  return {
+    ...ui,
+    lines: `pages on ${url}/ui\n${oneTimeAddress === undefined ? '' : oneTimeLine(oneTimeAddress)}`,
+  };
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// The style sheet, the script and the icon. Their addresses hold a digest of their content, so browsers may keep them for ever.
+import { createHash } from 'node:crypto';
+import { ICON, SCRIPT, SITE_STYLE } from '../../pages/site/index.ts';
+import type { Section } from '../site/index.ts';
+
+export interface Asset {
+  readonly address: string;
+  readonly type: string;
+  readonly bytes: Buffer;
+}
+
+export type Assets = Readonly<Record<'style' | 'script' | 'icon', Asset>>;
+
+function assetOf(extension: string, type: string, text: string): Asset {
+  const digest = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  return { address: `/ui/assets/${digest}.${extension}`, type, bytes: Buffer.from(text) };
+}
+
+export const assetsOf = (sections: readonly Section[]): Assets => ({
+  style: assetOf(
+    'css',
+    'text/css; charset=utf-8',
+    [SITE_STYLE, ...sections.map(({ style }) => style)].join('\n'),
+  ),
+  script: assetOf('js', 'text/javascript; charset=utf-8', SCRIPT),
+  icon: assetOf('svg', 'image/svg+xml', ICON),
+});

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns an error into an answer. Only a `UiError` is written for visitors, so any other error keeps its details for the log.
+import { randomUUID } from 'node:crypto';
+import { capitalised, headline, html, type Part } from '../../pages/parts/index.ts';
+import { failureEvent, failureOf, type Log } from '../../webhook/log.ts';
+import { ADDRESSES, UI_STATUS, UiError } from '../site/index.ts';
+import type { PageReply } from './frame.ts';
+
+export interface Refusal {
+  readonly status: number;
+  readonly code: string;
+  readonly message: string;
+  readonly hint: string;
+}
+
+/** Describes an error for a visitor, and logs it unless it is a `UiError`. */
+export function refusalOf(error: unknown, log: Log): Refusal {
+  if (error instanceof UiError) {
+    const { code, message, hint } = error;
+    return { status: UI_STATUS[code], code, message, hint };
+  }
+  const reference = randomUUID().slice(0, 8);
+  log(failureEvent(error, { about: 'ui', reference }));
+  const hint = `try again; the log of the server has the cause, under the reference ${reference}`;
+  const { code } = failureOf(error);
+  if (code.startsWith('LEDGER_')) return { status: 503, code, message: 'the ledger cannot be read', hint };
+  if (code.startsWith('CLUSTER_')) return { status: 503, code, message: 'the cluster cannot be read', hint };
+  return { status: 500, code, message: 'the server could not answer this request', hint };
+}
+
+const TITLES: Readonly<Record<number, string>> = {
+  401: 'Log in',
+  403: 'Not allowed',
+  404: 'Not found',
+  500: 'Server error',
+  503: 'Not available',
+};
+
+const sentence = (text: string): string => `${capitalised(text)}.`;
+
+/** @param more stands below the message, instead of the link to the overview */
+export const refusalPage = ({ status, code, message, hint }: Refusal, more?: Part): PageReply => ({
+  kind: 'page',
+  status,
+  title: TITLES[status] ?? 'Request refused',
+  main: [
+    headline({
+      above: status === 401 ? undefined : html`Error ${status}, <code>${code}</code>`,
+      title: capitalised(message),
+      lead: sentence(hint),
+    }),
+    html`<section class="stack">${more ?? html`<p><a href="${ADDRESSES.overview()}">Go to the overview</a></p>`}</section>`,
+  ],
+});

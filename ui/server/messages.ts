@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// The messages between the main thread of a server and the thread of its pages.
+import type { MessagePort } from 'node:worker_threads';
+import type { SigstoreBundle } from '../../attest/index.ts';
+import type { ApprovedSet } from '../../engine/approved/set.ts';
+import type { StatementFile } from '../../engine/people/index.ts';
+import type { Host } from '../../project/host.ts';
+import type { Installation } from '../../project/installation.ts';
+import type { LedgerPlace } from '../../project/ledger/place.ts';
+import type { Found } from '../../project/project.ts';
+import type { FileList } from '../../reports/packs/sealed.ts';
+import type { PackedError } from '../../webhook/admission/packed_error.ts';
+import type { ContextOptions } from '../../webhook/cluster/kubeconfig.ts';
+import type { TlsIdentity } from '../../webhook/connections/https.ts';
+import type { LogEvent } from '../../webhook/log.ts';
+import type { Vitals } from '../../webhook/monitoring/vitals.ts';
+import type { PublishedSet, Sources } from '../site/index.ts';
+import type { Exposure } from './exposure.ts';
+
+/** The data that the thread is started with. */
+export interface SiteData {
+  readonly exposure: Exposure;
+  /** The certificate of the webhook, if the pages use it. */
+  readonly tls: TlsIdentity | undefined;
+  /** The secret that sessions are sealed with. */
+  readonly secret: Uint8Array;
+  readonly found: Found | undefined;
+  readonly place: LedgerPlace;
+  readonly host: Omit<Host, 'now'>;
+  readonly installation: Installation;
+  readonly cluster: Omit<ContextOptions, 'env'> | undefined;
+  readonly recordKey: Uint8Array;
+  readonly flags: Pick<Sources, 'registry' | 'policies' | 'clusterName'>;
+}
+
+/** The questions of the pages, each with the type of its answer. */
+export interface Answers {
+  readonly vitals: Vitals;
+  readonly published: readonly StatementFile[];
+  readonly sets: readonly PublishedSet[];
+  readonly approvedSet: ApprovedSet | undefined;
+  readonly reread: undefined;
+  readonly signReport: SigstoreBundle;
+}
+
+export type Asked =
+  | { readonly question: 'vitals' | 'published' | 'sets' | 'reread' }
+  | { readonly question: 'approvedSet'; readonly record: string }
+  | { readonly question: 'signReport'; readonly list: FileList };
+
+/** The main thread posts an `Answered` to `port`, and closes it. */
+export type Question = Asked & { readonly port: MessagePort };
+
+export type Answered<Value> = { readonly value: Value } | { readonly error: PackedError };
+
+export type ToSite =
+  | { readonly subject: 'project'; readonly found: Found | undefined }
+  | { readonly subject: 'certificate'; readonly tls: TlsIdentity }
+  | { readonly subject: 'statements' | 'close' };
+
+/** The thread accepts connections. */
+export interface Listening {
+  readonly port: number;
+  readonly oneTimeAddress: string | undefined;
+}
+
+export type FromSite =
+  | Question
+  | { readonly listening: Listening }
+  | { readonly failed: PackedError }
+  | { readonly event: LogEvent }
+  | { readonly oneTimeAddress: string }
+  | { readonly isClosed: true };

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// The port of the pages, with its limits and its certificate.
+import { readFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import { createSecureContext } from 'node:tls';
+import { whyOf } from '../../project/cause.ts';
+import {
+  httpsServer,
+  listen,
+  replaceCertificate,
+  type TlsIdentity,
+} from '../../webhook/connections/https.ts';
+import { WebhookError } from '../../webhook/error.ts';
+import { DEFAULT_LIMITS } from '../../webhook/limits.ts';
+import { failureEvent, type Log } from '../../webhook/log.ts';
+import type { Exposure } from './exposure.ts';
+
+/** The webhook shares the file descriptors of the process, so the pages get far fewer than it has. */
+const LIMITS = { ...DEFAULT_LIMITS, maxConnections: 600, maxHeaderBytes: 64 * 1024 };
+const RELOAD_MS = 10_000;
+
+export interface Port {
+  readonly server: Server;
+  readonly number: number;
+  /** The certificate in use (PEM). Undefined without TLS. */
+  certificate(): string | undefined;
+  useCertificate(tls: TlsIdentity): void;
+  close(): void;
+}
+
+/** @param own the certificate of the webhook, if the pages use it. Rejects with {WebhookError} CERTIFICATE_UNUSABLE | LISTEN_FAILED */
+export async function openPort(
+  exposure: Exposure,
+  own: TlsIdentity | undefined,
+  log: Log,
+  reloadMs = RELOAD_MS,
+): Promise<Port> {
+  const { certificate: files } = exposure;
+  let current = files === undefined ? own : readIdentity(files);
+  const secure = current && httpsServer(current, LIMITS);
+  const server = secure ?? plainServer();
+  const number = await listen(server, exposure.host, exposure.port, '--ui-listen');
+  server.on('error', (error) => log(failureEvent(error, { about: 'ui' })));
+  const useCertificate = (tls: TlsIdentity): void => {
+    if (secure === undefined || tls.cert === current?.cert) return;
+    replaceCertificate(secure, tls);
+    current = tls;
+    log({ level: 'info', event: 'ui', message: 'the pages use a new certificate' });
+  };
+  let told = '';
+  const reload = (): void => {
+    try {
+      if (files !== undefined) useCertificate(readIdentity(files));
+      told = '';
+    } catch (error) {
+      const event = failureEvent(error, { about: 'ui', lastGoodKept: true });
+      if (event['message'] !== told) log(event);
+      told = String(event['message']);
+    }
+  };
+  const reloading = setInterval(reload, reloadMs).unref();
+  return {
+    server,
+    number,
+    certificate: () => current?.cert,
+    useCertificate,
+    close() {
+      clearInterval(reloading);
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+function plainServer(): Server {
+  const server = createServer({
+    maxHeaderSize: LIMITS.maxHeaderBytes,
+    headersTimeout: LIMITS.headersTimeoutMs,
+    requestTimeout: LIMITS.requestTimeoutMs,
+    connectionsCheckingInterval: LIMITS.checkIntervalMs,
+    keepAliveTimeout: LIMITS.keepAliveTimeoutMs,
+  });
+  server.maxConnections = LIMITS.maxConnections;
+  return server.setTimeout(LIMITS.idleTimeoutMs);
+}
+
+function readIdentity(files: NonNullable<Exposure['certificate']>): TlsIdentity {
+  try {
+    const tls = { cert: readFileSync(files.cert, 'utf8'), key: readFileSync(files.key, 'utf8') };
+    if (tls.cert === '' || tls.key === '') throw new Error('a file is empty');
+    createSecureContext(tls);
+    return tls;
+  } catch (cause) {
+    const names = `${JSON.stringify(files.cert)} and ${JSON.stringify(files.key)}`;
+    throw new WebhookError('CERTIFICATE_UNUSABLE', `cannot use ${names} for the pages: ${whyOf(cause)}`, {
+      cause,
+      hint: 'give --ui-cert a certificate and --ui-key its unencrypted key, both in PEM',
+    });
+  }
+}

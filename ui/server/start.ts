@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// Starts the pages of a running server, and connects the two.
+import { createHash, randomBytes } from 'node:crypto';
+import type { Host } from '../../project/host.ts';
+import type { Inside, InsideSubject } from '../../webhook/inside.ts';
+import { failureEvent, type Log } from '../../webhook/log.ts';
+import { answer } from './answers.ts';
+import { addressOf, isLoopbackHost } from './exposure.ts';
+import type { FromSite, SiteData, ToSite } from './messages.ts';
+import { startThread } from './thread.ts';
+
+/** The settings of the pages. `found` counts until the server has loaded its policies. */
+export interface UiSettings extends Omit<SiteData, 'tls' | 'secret' | 'recordKey'> {
+  readonly host: Host;
+  readonly inside: Inside;
+  /** The host that the webhook listens on. */
+  readonly webhookHost: string;
+  /** The secret of sessions that replicas share. Without it, sessions end with the process. */
+  readonly secret?: string | undefined;
+  /** The memory limit of the process in bytes; 0 or absent if there is none. */
+  readonly memory?: number | undefined;
+  readonly log: Log;
+  /** Shows each later one-time address to the operator. It is a credential, so it stays out of the log. */
+  readonly showOneTime: (address: string) => void;
+}
+
+export interface RunningUi {
+  /** The origin of the pages. */
+  readonly url: string;
+  readonly port: number;
+  readonly oneTimeAddress: string | undefined;
+  close(): Promise<void>;
+}
+
+const MIB = 1024 * 1024;
+
+/** A quarter of the container, so that the thread ends before the system ends the whole process. */
+export const heapMibOf = (memory = 0): number =>
+  Math.max(128, Math.min(512, Math.floor((memory || Number.POSITIVE_INFINITY) / MIB / 4)));
+
+/** Resolves when the pages answer. Rejects with {WebhookError} LISTEN_FAILED | CERTIFICATE_UNUSABLE | CLUSTER_CONFIG */
+export async function startUi(settings: UiSettings): Promise<RunningUi> {
+  const { inside, exposure, place, installation, cluster, flags, log, showOneTime } = settings;
+  const { env, homeDirectory, userId, now } = settings.host;
+  const secret =
+    settings.secret === undefined ? randomBytes(32) : createHash('sha256').update(settings.secret).digest();
+  const failed = (error: unknown): void => log(failureEvent(error, { about: 'ui' }));
+  const found = () => inside.found() ?? settings.found;
+  const messageOf = (subject: InsideSubject): ToSite | undefined => {
+    if (subject === 'certificate')
+      return exposure.tls === 'server' ? { subject, tls: inside.certificate() } : undefined;
+    return subject === 'project' ? { subject, found: found() } : { subject };
+  };
+  const onMessage = (message: FromSite): void => {
+    if ('question' in message) answer(message, inside, now()).catch(failed);
+    else if ('event' in message) log(message.event);
+    else if ('oneTimeAddress' in message) showOneTime(message.oneTimeAddress);
+  };
+  const missed = new Set<InsideSubject>();
+  inside.follow((subject) => missed.add(subject));
+  const thread = await startThread({
+    data: () => ({
+      ...{
+        exposure,
+        place,
+        installation,
+        cluster,
+        flags,
+        secret,
+        recordKey: inside.recordKey,
+        found: found(),
+      },
+      host: { env: { ...env }, homeDirectory, userId },
+      tls: exposure.tls === 'server' ? inside.certificate() : undefined,
+    }),
+    heapMib: heapMibOf(settings.memory),
+    log,
+    onMessage,
+    onRestart: ({ oneTimeAddress }) => {
+      log({ level: 'info', event: 'ui', message: 'the pages answer again' });
+      if (oneTimeAddress !== undefined) showOneTime(oneTimeAddress);
+    },
+  });
+  const tell = (subject: InsideSubject): void => {
+    try {
+      const message = messageOf(subject);
+      if (message !== undefined) thread.tell(message);
+    } catch (error) {
+      failed(error);
+    }
+  };
+  inside.follow(tell);
+  for (const subject of missed) tell(subject);
+  const { url } = addressOf(exposure, thread.port);
+  // An address on loopback is of no use to a caller on another machine.
+  if (!exposure.isLocal || isLoopbackHost(settings.webhookHost)) inside.linkTo(url);
+  return { url, port: thread.port, oneTimeAddress: thread.oneTimeAddress, close: thread.close };
+}

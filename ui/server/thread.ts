@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the pages in a thread, and starts it again when it ends. No failure of the thread reaches the webhook.
+import { extname } from 'node:path';
+import { SHARE_ENV, Worker } from 'node:worker_threads';
+import { unpackError } from '../../webhook/admission/packed_error.ts';
+import { failureEvent, type Log } from '../../webhook/log.ts';
+import type { FromSite, Listening, SiteData, ToSite } from './messages.ts';
+
+/** The worker is beside this file: `.ts` in the source tree, `.js` in the build. */
+const FILE = `./site_worker${extname(import.meta.url).replace('cjs', 'js')}`;
+const PAUSE_MS = { first: 250, most: 30_000 } as const;
+/** After a thread has run this long, its end counts as the first. */
+const STEADY_MS = 60_000;
+const CLOSE_MS = 5_000;
+
+export interface ThreadFrame {
+  /** The current state of the server, for each start. */
+  readonly data: () => SiteData;
+  readonly heapMib: number;
+  readonly log: Log;
+  readonly onMessage: (message: FromSite) => void;
+  /** Called when a later thread listens. */
+  readonly onRestart: (listening: Listening) => void;
+  readonly file?: URL;
+}
+
+export interface SiteThread extends Listening {
+  tell(message: ToSite): void;
+  close(): Promise<void>;
+}
+
+/** Resolves when the first thread listens. Rejects with its error if it cannot. */
+export async function startThread(frame: ThreadFrame): Promise<SiteThread> {
+  const { log, file = new URL(FILE, import.meta.url) } = frame;
+  let worker: Worker | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  let pauseMs: number = PAUSE_MS.first;
+  let isClosed = false;
+
+  /** Resolves when the thread listens. `ended` resolves with the cause of its end. */
+  function start(
+    data: SiteData,
+  ): Promise<{ readonly listening: Listening; readonly ended: Promise<unknown> }> {
+    return new Promise((resolve, reject) => {
+      const ended = Promise.withResolvers<unknown>();
+      let cause: unknown = new Error('the thread has ended');
+      const resourceLimits = { maxOldGenerationSizeMb: frame.heapMib };
+      // The driver of PostgreSQL reads PGPASSWORD and its other settings from the environment.
+      const started = new Worker(file, { workerData: data, env: SHARE_ENV, execArgv: [], resourceLimits });
+      worker = started;
+      started.on('message', (message: FromSite) => {
+        if ('failed' in message) cause = unpackError(message.failed);
+        if ('failed' in message || 'isClosed' in message) void started.terminate();
+        else if ('listening' in message) resolve({ listening: message.listening, ended: ended.promise });
+        else frame.onMessage(message);
+      });
+      started.on('error', (error) => {
+        cause = error;
+      });
+      started.on('exit', () => {
+        worker = undefined;
+        reject(cause);
+        ended.resolve(cause);
+      });
+    });
+  }
+
+  const first = await start(frame.data());
+  let sinceMs = performance.now();
+
+  function again(cause: unknown): void {
+    if (isClosed) return;
+    if (performance.now() - sinceMs > STEADY_MS) pauseMs = PAUSE_MS.first;
+    const isFull = Reflect.get(Object(cause), 'code') === 'ERR_WORKER_OUT_OF_MEMORY';
+    const full = isFull ? { message: `the pages have used up their ${frame.heapMib} MiB of memory` } : {};
+    log(failureEvent(cause, { about: 'ui', restartInMs: pauseMs, ...full }));
+    timer = setTimeout(() => void restart().then(again, again), pauseMs);
+    pauseMs = Math.min(2 * pauseMs, PAUSE_MS.most);
+  }
+
+  async function restart(): Promise<unknown> {
+    sinceMs = performance.now();
+    const data = frame.data();
+    const { listening, ended } = await start({
+      ...data,
+      exposure: { ...data.exposure, port: first.listening.port },
+    });
+    frame.onRestart(listening);
+    return ended;
+  }
+
+  void first.ended.then(again);
+  return {
+    ...first.listening,
+    tell: (message) => worker?.postMessage(message),
+    async close() {
+      isClosed = true;
+      clearTimeout(timer);
+      const last = worker;
+      if (last === undefined) return;
+      const message: ToSite = { subject: 'close' };
+      last.postMessage(message);
+      // A thread that waits inside a system call cannot be ended, so nobody waits for that.
+      await new Promise((resolve) => {
+        timer = setTimeout(() => resolve(void last.terminate()), CLOSE_MS);
+        last.once('exit', resolve);
+      });
+      clearTimeout(timer);
+    },
+  };
+}
