@@ -73,6 +73,7 @@ const THREADS = {
   proving_worker: 'webhook/claims/proving_worker.ts',
   site_worker: 'ui/server/site_worker.ts',
   diff_worker: 'ui/diff/diff_worker.ts',
+  explain_worker: 'ui/decisions/explain_worker.ts',
 };
 
 /** Embeds a large table as JSON text. Parsing it is several times as fast as evaluating an object literal. */

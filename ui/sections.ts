@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sections of the site. A new subject is a new row.
+import { decisionsSection } from './decisions/index.ts';
 import { liveSection } from './live/index.ts';
 import type { Section, Site } from './site/index.ts';
 
 // biome-ignore format: one row for each section
 const SECTIONS: readonly ((site: Site) => Section)[] = [
   liveSection,
+  decisionsSection,
 ];
 
 export const sectionsOf = (site: Site): readonly Section[] => SECTIONS.map((open) => open(site));

@@ -7,8 +7,9 @@ import { newestVersion, readPack, severityIn } from '../../engine/policy/index.t
 import { oneLine } from '../../pages/escape/log.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import { enforcementsOf } from '../../project/policies/settings.ts';
+import type { OwnRule } from '../../reports/rules/own.ts';
 import { datesOf, stagesAt } from '../../reports/rules/schedule.ts';
-import type { OwnRule, Question } from './own.ts';
+import type { Question } from './own.ts';
 
 /** One line of the list of rules. */
 export interface Listed {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { nearest } from '../../engine/schema/suggest.ts';
 import { readRulePage, shippedCodes } from '../../project/policies/pages.ts';
+import type { OwnRule } from '../../reports/rules/own.ts';
+import { pageOf } from '../../reports/rules/page.ts';
 import { UsageError } from '../exit.ts';
 import { projectPart } from './applies.ts';
 import { CODES, codePage } from './codes.ts';
-import { type OwnRule, ownRules, pageOf, type Question } from './own.ts';
+import { ownRules, type Question } from './own.ts';
 
 /** The page about a rule or an error code, in Markdown. @throws {UsageError} if there is none, with a name that is near */
 export async function rulePage(code: string, question: Question): Promise<string> {

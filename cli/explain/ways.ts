@@ -5,10 +5,10 @@ import type { Environment } from '../../engine/context/project.ts';
 import type { Severity } from '../../engine/index.ts';
 import { isWaivable, lengthFault } from '../../engine/people/index.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
+import { commandLine } from '../../pages/escape/shell.ts';
 import { statementsFolder } from '../../project/people/standing.ts';
 import type { Found } from '../../project/project.ts';
 import { anyOf, namesAmong, signersFor } from './people.ts';
-import { commandLine } from '../../pages/escape/shell.ts';
 
 /** A denied change, and what the commands for it are made of. */
 export interface Denied {

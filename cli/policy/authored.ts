@@ -7,7 +7,7 @@ import { type Entry, entriesOf, refuseUnmatched } from '../../engine/policy/inde
 import { isNative } from '../../engine/policy/rule.ts';
 import type { RegoModuleInfo, RegoSource } from '../../engine/toolchain/rego.ts';
 import { readSource } from '../../project/files/read.ts';
-import { type OwnRule, ownRule } from '../explain/own.ts';
+import { type OwnRule, ownRule } from '../../reports/rules/own.ts';
 import { namespacesOf } from '../flags/namespaces.ts';
 import { type PolicyTask, pathsOf, readOwn, shippedLibraries } from './workbench.ts';
 

@@ -2,10 +2,6 @@
 
 import { type KeptInputs, openInputs } from '../../attest/index.ts';
 import { EngineError } from '../../engine/index.ts';
-import type { Policy } from '../../engine/policy/index.ts';
-import type { BuiltinServer } from '../../engine/rego/index.ts';
-import { readPolicy } from '../../engine/replay/policy.ts';
-import { type Change, type Instead, replayInstead, replaySame } from '../../engine/replay/replay.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { messageOf } from '../../project/cause.ts';
@@ -16,6 +12,8 @@ import { findProject } from '../../project/project.ts';
 import type { Believed } from '../../reports/ledger/ended.ts';
 import { faultOf } from '../../reports/ledger/held.ts';
 import { type Recorded, readRecorded, recordedBetween } from '../../reports/ledger/recorded.ts';
+import { openReplay } from '../../reports/replay/replay.ts';
+import { jsonOf, markdownOf, type Replay, textOf } from '../../reports/replay/report.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { POSTGRES_FLAG } from '../flags/ledger.ts';
@@ -25,7 +23,6 @@ import { ledgerPlace } from '../ledger/place.ts';
 import { spanOf } from '../ledger/span.ts';
 import { withProgress } from '../output/progress.ts';
 import { openInstead } from './instead.ts';
-import { jsonOf, markdownOf, type Replay, textOf } from '../../reports/replay/report.ts';
 
 export const replay: Verb = {
   name: 'replay',
@@ -154,74 +151,20 @@ async function replayAll(records: readonly Recorded[], setting: Setting): Promis
   const { args, io, installation, inputs, believed } = setting;
   const builtins = openRegoBuiltins(installation.toolchain);
   const isOther = args.has('policy') || args.has('instead');
-  const instead = isOther ? await openInstead(args, io, { installation, builtins }) : undefined;
-  const label = args.text('team-label') ?? 'team';
-  const policies = policyShelf(inputs, builtins);
-  const left: { id: string; why: string }[] = [];
-  const refused: { id: string; why: string }[] = [];
-  const changes: Change[] = [];
-  const differing: { id: string; members: readonly string[] }[] = [];
+  const replaying = openReplay({
+    inputs,
+    builtins,
+    instead: isOther ? await openInstead(args, io, { installation, builtins }) : undefined,
+    label: args.text('team-label') ?? 'team',
+    isVerified: believed !== undefined,
+  });
   await withProgress(io, 'replaying', async (onProgress) => {
     for (const [index, record] of records.entries()) {
-      const fault = believed === undefined ? undefined : faultOf(record, believed);
-      const outcome = fault ?? replayOne(record, { inputs, policies, instead, label });
-      if (fault !== undefined) refused.push({ id: record.decision.id, why: fault });
-      else if (typeof outcome === 'string') left.push({ id: record.decision.id, why: outcome });
-      else if ('members' in outcome) differing.push(outcome);
-      else changes.push(outcome);
+      replaying.add(record, believed && faultOf(record, believed));
       onProgress?.(index + 1, records.length);
     }
   });
-  const replayed = records.length - left.length - refused.length;
-  const counts = { replayed, left, refused, isVerified: believed !== undefined };
-  const same = differing.filter(({ members }) => members.length > 0);
-  return isOther ? { ...counts, changes } : { ...counts, differing: same };
-}
-
-interface ReplayTools {
-  readonly inputs: KeptInputs;
-  readonly policies: (digests: readonly string[]) => readonly Policy[] | undefined;
-  readonly instead: ((environment: string | undefined) => Instead | undefined) | undefined;
-  readonly label: string;
-}
-
-/** The result for one record; a text if it could not be replayed, which says why. */
-function replayOne(
-  { decision, statement }: Recorded,
-  { inputs, policies, instead, label }: ReplayTools,
-): Change | { readonly id: string; readonly members: readonly string[] } | string {
-  if (decision.inputs === undefined) return 'its inputs were not kept';
-  if (!decision.inputs.replayable)
-    return `it cannot be repeated: ${(decision.inputs.because ?? []).join(', ')}`;
-  const kept = inputs.get('input', decision.inputs.digest.sha256);
-  if (kept === undefined) return 'its inputs are not in the state folder';
-  const record = { decision, statement, kept };
-  if (instead !== undefined) {
-    const others = instead(decision.scope.environment);
-    return others === undefined
-      ? 'that Project does not have its environment'
-      : replayInstead(record, others, label);
-  }
-  const recorded = policies(decision.policies.map(({ digest }) => digest.sha256));
-  if (recorded === undefined) return 'a policy that decided it is not in the state folder';
-  return { id: decision.id, members: replaySame(record, recorded) };
-}
-
-/** Loads policies by their digests, each one once, and never from the cache of compiled policies. */
-function policyShelf(inputs: KeptInputs, builtins: BuiltinServer): ReplayTools['policies'] {
-  const loaded = new Map<string, Policy>();
-  const load = (digest: string): Policy | undefined => {
-    const there = loaded.get(digest);
-    if (there !== undefined) return there;
-    const bytes = inputs.get('policy', digest);
-    const policy = bytes === undefined ? undefined : readPolicy(bytes, digest, builtins);
-    if (policy !== undefined) loaded.set(digest, policy);
-    return policy;
-  };
-  return (digests) => {
-    const found = digests.map(load).filter((policy) => policy !== undefined);
-    return found.length === digests.length ? found : undefined;
-  };
+  return replaying.result();
 }
 
 /**

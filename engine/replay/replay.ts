@@ -74,7 +74,8 @@ function asStated(
 const predicateIn = (statement: Uint8Array): Readonly<Record<string, unknown>> =>
   Object(at(parseJson(Buffer.from(statement).toString('utf8')), 'predicate'));
 
-function judgeAgain(kept: KeptInput, decision: DecisionPredicate, instead: Instead): Judgement {
+/** Judges stored inputs at the time of their decision. */
+export function judgeAgain(kept: KeptInput, decision: DecisionPredicate, instead: Instead): Judgement {
   const { environment, projectDigest, strictErrors, schemaMinor, standing, isJudgedAsBefore } = kept.rules;
   const { enforcement, failOn, existing, exemptions } = instead.settings ?? kept.rules;
   const rules: EnvironmentRules = {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Finding } from '../../engine/index.ts';
 import { placeToEdit } from '../../engine/place.ts';
+import type { Part } from '../html.ts';
 import type { Answer } from './answer.ts';
 import { type Lines, linesIn } from './excerpt.ts';
 import { bySpot, type Group, groupOf, worstFirst } from './places.ts';
@@ -12,17 +13,31 @@ export interface Spot {
   readonly group: Group;
 }
 
+/** Replaces the lines of files on a page that has only kept objects, and adds the links of a server. */
+export interface Served {
+  /** The lines of a spot, with a caption. */
+  figureOf(group: Group): Part;
+  placeOf(finding: Finding): string;
+  /** More about the findings of one rule at one place. */
+  moreOf(group: Group): Part;
+}
+
 /** Findings in the order of a page: the object with the worst ones first, and each object from top to bottom. */
 export interface Arranged {
   readonly objects: readonly (readonly Spot[])[];
   readonly lines: Lines;
+  readonly served?: Served;
 }
 
 const objectKey = ({ object, location }: Finding): string =>
   JSON.stringify([object.apiVersion, objectName(object), location?.file]);
 
 /** @param prefix begins the ids, because a page can hold several answers */
-export function arranged({ sources }: Answer, findings: readonly Finding[], prefix: string): Arranged {
+export function arranged(
+  { sources }: Pick<Answer, 'sources'>,
+  findings: readonly Finding[],
+  prefix: string,
+): Arranged {
   const objects = [...Map.groupBy(findings, objectKey).values()].flatMap(groupOf);
   let next = 1;
   return {

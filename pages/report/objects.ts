@@ -10,6 +10,8 @@ import { exemptionsIn, exemptionText } from './exemptions.ts';
 import { byRule, type Group } from './places.ts';
 import { capitalised, objectName, plural } from './words.ts';
 
+type Shown = Omit<Arranged, 'objects'>;
+
 /** More findings than this make a page slow. Machines read other formats. */
 const MOST_FINDINGS = 5000;
 
@@ -17,14 +19,14 @@ const MOST_FINDINGS = 5000;
  * Each object with its lines, and what is wrong there. Undefined if there is none.
  * @param mostOpen so many findings are unfolded when the page opens
  */
-export function objectsList({ objects, lines }: Arranged, mostOpen = 60): Part {
+export function objectsList({ objects, ...shown }: Arranged, mostOpen = 60): Part {
   if (objects.length === 0) return undefined;
   let count = 0;
   const folds: Html[] = [];
   for (const spots of objects) {
     if (count >= MOST_FINDINGS) break;
     count += spots.flatMap(({ group }) => group).length;
-    folds.push(objectOf(spots, lines, count <= mostOpen));
+    folds.push(objectOf(spots, shown, count <= mostOpen));
   }
   const left = objects.length - folds.length;
   const more =
@@ -34,7 +36,7 @@ export function objectsList({ objects, lines }: Arranged, mostOpen = 60): Part {
   return html`<div class="folds">${folds}</div>${more}`;
 }
 
-function objectOf(spots: readonly Spot[], lines: Lines, isOpen: boolean): Html {
+function objectOf(spots: readonly Spot[], shown: Shown, isOpen: boolean): Html {
   const findings = spots.flatMap(({ group }) => group);
   const [first] = findings;
   const place = first?.location && placeToEdit(first.location);
@@ -42,15 +44,15 @@ function objectOf(spots: readonly Spot[], lines: Lines, isOpen: boolean): Html {
   const file = place === undefined || place.file === '-' ? '' : html`<code>${place.file}</code>`;
   return fold(
     html`<span>${name === '' ? '' : html`<b>${name}</b> `}${file}</span><span class="num">${plural(findings.length, first?.result === 'error' ? 'error' : 'finding')}</span>`,
-    html`<ol class="spots">${spots.map((spot) => spotOf(spot, lines))}</ol>`,
+    html`<ol class="spots">${spots.map((spot) => spotOf(spot, shown))}</ol>`,
     isOpen,
   );
 }
 
 /** The lines of a spot beside its findings. */
-export const spotOf = ({ id, group }: Spot, lines: Lines): Html =>
+export const spotOf = ({ id, group }: Spot, { lines, served }: Shown): Html =>
   html`
-<li id="${id}">${sourceOf(group, lines)}<div>${byRule(group).map(problemOf)}</div></li>`;
+<li id="${id}">${served === undefined ? sourceOf(group, lines) : served.figureOf(group)}<div>${byRule(group).map((one) => problemOf(one, served))}</div></li>`;
 
 function sourceOf(group: Group, lines: Lines): Html {
   const [{ location, object }] = group;
@@ -69,7 +71,7 @@ function sourceOf(group: Group, lines: Lines): Html {
 }
 
 /** The findings of one rule at one place, and its fix once. */
-function problemOf(group: Group): Html {
+function problemOf(group: Group, served: Shown['served']): Html {
   const [{ rule, severity, result, remedy, waiver }] = group;
   const exempt = exemptionsIn(group).map((one) => html`<br>${capitalised(exemptionText(one))}`);
   const kind = {
@@ -78,8 +80,9 @@ function problemOf(group: Group): Html {
     error: mark('error', 'error'),
     skip: mark('waived', waiver !== undefined ? 'waived' : exempt.length > 0 ? 'exempt' : 'skipped'),
   }[result];
-  const signed = waiver === undefined ? '' : html`<br>Signed for in <code>sha256:${waiver}</code>`;
+  const signed =
+    waiver === undefined || served !== undefined ? '' : html`<br>Signed for in <code>sha256:${waiver}</code>`;
   return html`<div class="problem"><h3>${group.map(({ message }) => html`<span>${capitalised(message)}</span>`)}</h3>${kind}<p>${
     remedy === undefined ? '' : html`<b>Fix:</b> ${remedy} `
-  }<code>${rule}</code>${signed}${exempt}</p></div>`;
+  }<code>${rule}</code>${signed}${exempt}</p>${served?.moreOf(group)}</div>`;
 }

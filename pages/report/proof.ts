@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import { shellWord as word } from '../escape/shell.ts';
 import { html, type Part } from '../html.ts';
 import { facts, section } from '../page.ts';
 import type { Answer } from './answer.ts';
 
 const digest = (hex: string): Part => html`<code>sha256:${hex}</code>`;
-
-/** A word of a command line, quoted for a shell if it has to be. */
-const word = (text: string): string =>
-  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 /** What the answer was about, to the byte, and how others verify it. */
 export function proofPart({ decision, paths = [], record, sources = [] }: Answer): Part {

@@ -8,8 +8,11 @@ import { type Arranged, placeText } from './arranged.ts';
 import { byRule, type Group } from './places.ts';
 import { capitalised, isBlocking, objectName, objectsIn, plural } from './words.ts';
 
+/** The facts of an answer that the list of rules shows. */
+type Checked = Pick<Answer, 'titles'> & { readonly decision: Pick<Answer['decision'], 'passed'> };
+
 /** Each rule that found something, with its fix and places, and the rules that found nothing. */
-export function rulesPart(answer: Answer, { objects }: Arranged): Part {
+export function rulesPart(answer: Checked, { objects }: Arranged): Part {
   const ids = new Map(objects.flat().flatMap(({ id, group }) => group.map((one) => [one, id] as const)));
   const groups = byRule([...ids.keys()]);
   const clean = cleanRules(answer, groups);
@@ -21,14 +24,14 @@ export function rulesPart(answer: Answer, { objects }: Arranged): Part {
   );
 }
 
-const nameOf = ({ titles }: Answer, rule: string): Html => {
+const nameOf = ({ titles }: Checked, rule: string): Html => {
   const title = titles.get(rule)?.title;
   return title === undefined ? html`<code>${rule}</code>` : html`<b>${title}</b> <code>${rule}</code>`;
 };
 
 const MOST_LINKS = 40;
 
-function ruleOf(answer: Answer, group: Group, ids: ReadonlyMap<Finding, string>): Html {
+function ruleOf(answer: Checked, group: Group, ids: ReadonlyMap<Finding, string>): Html {
   const [{ rule, severity, remedy }] = group;
   const kind = group.some(isBlocking) ? severityMark(severity) : mark('warn', 'warns');
   const links = group.slice(0, MOST_LINKS).map((one) => {
@@ -44,7 +47,7 @@ function ruleOf(answer: Answer, group: Group, ids: ReadonlyMap<Finding, string>)
   );
 }
 
-function cleanRules(answer: Answer, groups: readonly Group[]): Part {
+function cleanRules(answer: Checked, groups: readonly Group[]): Part {
   const found = new Set(groups.map(([{ rule }]) => rule));
   const clean = Object.entries(answer.decision.passed).filter(([rule]) => !found.has(rule));
   if (clean.length === 0) return undefined;

@@ -14,10 +14,23 @@ type Alike = readonly [Spot, ...Spot[]];
 const rulesIn = ({ group }: Spot): string => [...new Set(group.map(({ rule }) => rule))].sort().join(' ');
 
 /** The places where mending removes the most. Places that are alike are one step. */
-export function stepsPart({ objects }: Arranged): Part {
+export function stepsPart(found: Arranged): Part {
+  const { steps, left } = fixSteps(found);
+  if (steps.length === 0) return undefined;
+  return section(
+    'What to fix first',
+    left === 0 ? 'Mend these and check again.' : 'The worst first, and what removes the most.',
+    html`<ol class="steps">${steps}</ol>`,
+  );
+}
+
+/** The items of that list, and the number of findings that are left after them. */
+export function fixSteps({ objects, served }: Arranged): {
+  readonly steps: readonly Html[];
+  readonly left: number;
+} {
   const spots = objects.flat().filter(({ group }) => group.some(isBlocking));
   const all = findingsIn(spots);
-  if (all === 0) return undefined;
   const alike = [...Map.groupBy(spots, rulesIn).values()].flatMap(([first, ...others]): Alike[] =>
     first === undefined ? [] : [[first, ...others]],
   );
@@ -25,13 +38,9 @@ export function stepsPart({ objects }: Arranged): Part {
   let left = all;
   const steps = first.map((one) => {
     left -= findingsIn(one);
-    return step(one, left);
+    return step(one, left, served?.placeOf ?? placeText);
   });
-  return section(
-    'What to fix first',
-    left === 0 ? 'Mend these and check again.' : 'The worst first, and what removes the most.',
-    html`<ol class="steps">${steps}</ol>`,
-  );
+  return { steps, left };
 }
 
 const findingsIn = (spots: readonly Spot[]): number =>
@@ -40,7 +49,7 @@ const findingsIn = (spots: readonly Spot[]): number =>
 const byGain = (a: Alike, b: Alike): number =>
   rankOf(a[0].group[0]) - rankOf(b[0].group[0]) || findingsIn(b) - findingsIn(a);
 
-function step(alike: Alike, left: number): Html {
+function step(alike: Alike, left: number, placeOf: typeof placeText): Html {
   const [{ id, group }, ...others] = alike;
   const [worst] = group;
   const fix = worst.remedy === undefined ? '' : html`<p>${capitalised(worst.remedy)}</p>`;
@@ -49,5 +58,5 @@ function step(alike: Alike, left: number): Html {
     left === 0 ? 'none are left' : `${left.toLocaleString('en-US')} ${left === 1 ? 'is' : 'are'} left`;
   return html`
 <li><h3>${capitalised(worst.message)}</h3>${fix}
-<p class="row">${severityMark(worst.severity)}<span><a href="#${id}">${placeText(worst)}</a>${more}</span><span>clears ${findingsIn(alike).toLocaleString('en-US')}, then ${rest}</span></p></li>`;
+<p class="row">${severityMark(worst.severity)}<span><a href="#${id}">${placeOf(worst)}</a>${more}</span><span>clears ${findingsIn(alike).toLocaleString('en-US')}, then ${rest}</span></p></li>`;
 }

@@ -5,6 +5,8 @@ import { isSecretName } from '../report/excerpt.ts';
 /** `all`: no value below is shown. `secret` and `metadata`: the place is a Secret or its metadata, where only known members are shown. */
 export type Hiding = 'none' | 'all' | 'secret' | 'metadata';
 
+export const HIDDEN = '(hidden)';
+
 const OPEN_IN_SECRET: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'type', 'immutable']);
 const OPEN_IN_METADATA: ReadonlySet<string> = new Set(['name', 'generateName', 'namespace', 'labels']);
 
@@ -19,6 +21,15 @@ export const hidingOf = (value: unknown, given: Hiding): Hiding =>
   given === 'none' && at(value, 'kind') === 'Secret' && at(value, 'apiVersion') !== undefined
     ? 'secret'
     : given;
+
+const IN_TEXT = [
+  /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
+  /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key) ?= ?\\?["']?)[^\s"'\\&;]+/gi,
+];
+
+/** Hides the password of an address, and the value in `--password=…`. */
+export const withoutPasswords = (text: string): string =>
+  IN_TEXT.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), text);
 
 /** The hiding of a member. A misspelt member of a Secret is hidden too, because it may hold the values. */
 export function hidingBelow(parent: unknown, key: string, hiding: Hiding): Hiding {

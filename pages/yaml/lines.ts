@@ -2,7 +2,7 @@
 // Writes an object as lines of YAML. Each line knows its place in the object, so findings and differences can point to it.
 import { pointerOf } from '../../engine/fix/pointer.ts';
 import { withoutSecret } from '../report/excerpt.ts';
-import { type Hiding, hidingBelow, hidingOf, isMapping } from './hidden.ts';
+import { HIDDEN, type Hiding, hidingBelow, hidingOf, isMapping, withoutPasswords } from './hidden.ts';
 
 export interface YamlLine {
   /** The line to show. It has no secret value, and a very long line is cut. */
@@ -22,7 +22,6 @@ interface Place {
   readonly hiding: Hiding;
 }
 
-const HIDDEN = '(hidden)';
 const LONGEST = 1000;
 /** These keys come first, as people write them. The others are sorted. */
 const FIRST = ['apiVersion', 'kind', 'metadata', 'name', 'namespace'];
@@ -56,12 +55,13 @@ export function yamlLinesOf(
 ): readonly YamlLine[] {
   const lines: YamlLine[] = [];
   const add = ({ steps, parent }: Place, exact: string, text = exact): number =>
-    lines.push({ text: cut(text), exact, pointer: pointerOf(steps), parent }) - 1;
+    lines.push({ text: withoutPasswords(cut(text)), exact, pointer: pointerOf(steps), parent }) - 1;
 
   /** @param start the text before the value: its indent, and a dash or a key */
   function scalar(start: string, value: unknown, place: Place): void {
     const exact = `${start} ${scalarOf(value)}`;
-    if (place.hiding !== 'none') add(place, exact, `${start} ${HIDDEN}`);
+    if (place.hiding !== 'none' || exact.includes('PRIVATE KEY-----'))
+      add(place, exact, `${start} ${HIDDEN}`);
     else if (typeof value === 'string' && value.includes('\n') && !value.includes('\r')) {
       const parent = add(place, `${start} ${value.endsWith('\n') ? '|' : '|-'}`);
       const texts = value.replace(/\n$/, '').split('\n');

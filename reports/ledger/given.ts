@@ -36,7 +36,8 @@ export function givenAt({ found, state, now }: GivenPlace, stated?: string): Giv
 
 type Written = Pick<Given, 'trust' | 'text'>;
 
-function written(members: object): Written {
+/** A trust file with these members, read and as text. @throws {AttestError} TRUST_SHAPE */
+export function written(members: object): Written {
   const file = { apiVersion: 'countersign.dev/v1alpha1', kind: 'Trust', ...members };
   return { trust: readTrust(file), text: `${JSON.stringify(file, null, 2)}\n` };
 }

@@ -12,7 +12,8 @@ const heldAt = ({ decision }: Recorded): Date => new Date(Date.parse(decision.ti
 /** The checks that tell whether a trusted signer made the record for its environment. Verdict and scope are other questions. */
 const SAID: ReadonlySet<string> = new Set(['signature and ledger', 'statement', 'set', 'environment']);
 
-const isFault = ({ name, holds }: Check): boolean => !holds && SAID.has(name);
+/** Whether a check shows that the record does not hold. */
+export const isFault = ({ name, holds }: Check): boolean => !holds && SAID.has(name);
 
 /**
  * All checks of a record, for the time when it had just been signed. Only the signer vouches for that time.

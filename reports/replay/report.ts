@@ -19,13 +19,14 @@ export type Replay = {
   | { readonly changes: readonly Change[] }
 );
 
-interface Count {
+/** The decisions of one rule, team or environment that are newly denied and newly allowed. */
+export interface Count {
   readonly name: string;
   readonly denied: number;
   readonly allowed: number;
 }
 
-interface Summary {
+export interface Summary {
   readonly denied: readonly Change[];
   readonly allowed: readonly Change[];
   readonly byRule: readonly Count[];
@@ -34,7 +35,7 @@ interface Summary {
 }
 
 /** An error is not an allow. So a change from a denial to an error, or back, makes no difference to the person who deploys. */
-function summaryOf(changes: readonly Change[]): Summary {
+export function summaryOf(changes: readonly Change[]): Summary {
   const denied = changes.filter(({ was, now }) => was === 'allow' && now !== 'allow');
   const allowed = changes.filter(({ was, now }) => was !== 'allow' && now === 'allow');
   const count = (namesOf: (change: Change) => readonly string[]): readonly Count[] => {

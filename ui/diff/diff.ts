@@ -50,8 +50,10 @@ async function recordOf({ changes }: DiffSite, change: ChangeKey): Promise<Decis
   return decision instanceof EngineError || decision?.set.digest.sha256 !== change.set ? undefined : decision;
 }
 
-async function sideOf(_site: DiffSite, decision: DecisionPredicate): Promise<Side> {
-  return { decision };
+async function sideOf({ changes }: DiffSite, decision: DecisionPredicate): Promise<Side> {
+  const { environment } = decision.scope;
+  if (environment === undefined) return { decision };
+  return { decision, bundled: await changes.objectsOf({ environment, set: decision.set.digest.sha256 }) };
 }
 
 const isSmall = ({ decision: { set } }: Side): boolean => !isLarge(set) && set.objects.length <= FEW;

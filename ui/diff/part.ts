@@ -135,7 +135,7 @@ function coverPart({ set, objects, hasSecrets }: Compared): Html {
       : 'Each object shown matches its digest in the record. It is in the form that the digest covers: sorted, and without comments. ',
     html`The set is <code>sha256:${set}</code>.`,
     hasSecrets ? ' The digest covers the names of a Secret’s keys, but not their values.' : undefined,
-    shown.some(({ text }) => text.endsWith('(hidden)'))
+    shown.some(({ text }) => text.includes('(hidden)'))
       ? ' Values that may be secrets are hidden.'
       : undefined,
   ]}</small></p>`;

@@ -4,7 +4,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { defaultOf, type Rule } from '../../../engine/policy/index.ts';
 import { markdownCode, markdownTable, markdownText } from '../../../pages/escape/markdown.ts';
 import type { SitePage } from '../../../pages/rules/index.ts';
-import { parameterLines } from '../../explain/own.ts';
+import { parameterLines } from '../../../reports/rules/page.ts';
 import type { AuthoredRule } from '../authored.ts';
 
 /** The index and one page for each rule. */

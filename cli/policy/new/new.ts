@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { oneLine } from '../../../pages/escape/log.ts';
+import { shellWord } from '../../../pages/escape/shell.ts';
 import { findInstallation } from '../../../project/installation.ts';
 import { readRulePage } from '../../../project/policies/pages.ts';
 import type { Args, Verb } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
-import { shellWord } from '../../../pages/escape/shell.ts';
 import type { Io } from '../../io.ts';
 import { createFile } from '../create.ts';
 import { TEMPLATES, type Template } from './templates.ts';

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Picks the few lines of an object that a reader needs to find a place in it.
+import type { YamlLine } from './lines.ts';
+
+export interface MarkedLine {
+  readonly text: string;
+  readonly isMarked: boolean;
+}
+
+const PARENTS = 3;
+const CHILDREN = 3;
+
+/** The marked lines, the nearest keys above them and their first members. */
+export function linesAround(lines: readonly YamlLine[], marked: readonly number[]): readonly MarkedLine[] {
+  const wanted = new Set<number>();
+  for (const index of marked) {
+    for (let [one, step] = [index, 0]; one >= 0 && step <= PARENTS; step++) {
+      wanted.add(one);
+      one = lines[one]?.parent ?? -1;
+    }
+    for (let one = index + 1; one <= index + CHILDREN && (lines[one]?.parent ?? -1) >= index; one++)
+      wanted.add(one);
+  }
+  const shown = [...wanted].sort((a, b) => a - b);
+  return trimmed(
+    shown.map((index) => ({ text: lines[index]?.text ?? '', isMarked: marked.includes(index) })),
+  );
+}
+
+/** Removes the indent that all lines share. */
+export function trimmed<Line extends { readonly text: string }>(lines: readonly Line[]): readonly Line[] {
+  const indent = Math.min(...lines.map(({ text }) => text.search(/\S|$/)));
+  return lines.map((line) => ({ ...line, text: line.text.slice(indent) }));
+}

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the messages and lines of recorded findings. A record has neither, so the kept policies judge the kept inputs again.
+// The record stays the authority: this adds words to its findings, and never adds or removes one.
+import { type Finding, objectId } from '../../engine/decide/finding.ts';
+import { applyOperation } from '../../engine/fix/patch.ts';
+import { Refusal } from '../../engine/fix/refusal.ts';
+import type { Document } from '../../engine/manifest/index.ts';
+import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
+import { objectOf } from '../../engine/record/set.ts';
+import type { KeptInput } from '../../engine/replay/kept.ts';
+import { judgeAgain } from '../../engine/replay/replay.ts';
+import type { DiffLine } from '../../pages/parts/diff.ts';
+import { changedLines, lineAt, trimmed, type YamlLine, yamlLinesOf } from '../../pages/yaml/index.ts';
+import type { PolicyShelf } from '../replay/shelf.ts';
+import { keptOf, withInputs } from './kept.ts';
+
+/** The words and the place of one recorded finding. */
+export interface Explained {
+  readonly message?: string | undefined;
+  readonly remedy?: string | undefined;
+  /** The index of its line in the kept object. */
+  readonly line?: number | undefined;
+  /** The edit that the rule offers. */
+  readonly edit?: readonly DiffLine[] | undefined;
+}
+
+/** An object with findings. `file` and `start` say where it began in the manifests. */
+export interface KeptObject {
+  readonly file: string;
+  readonly start: number;
+  /** Empty for a file that is no Kubernetes object, and for the options of `kubectl exec`: both may have secrets under any name. */
+  readonly lines: readonly YamlLine[];
+}
+
+export interface Explanation {
+  /** In the order of the record's findings. */
+  readonly findings: readonly Explained[];
+  readonly objects: ReadonlyMap<string, KeptObject>;
+  readonly titles: ReadonlyMap<string, { readonly title: string }>;
+  /** Why messages are missing. */
+  readonly lack?: string;
+}
+
+/** Lines are made for this many objects, and edits for this many findings. */
+const MOST_OBJECTS = 100;
+const MOST_EDITS = 100;
+const MOST_LINES = 50_000;
+const CONTEXT_LINES = 2;
+
+/** An explanation with nothing but the reason for that. */
+export const unexplained = (lack: string): Explanation => ({
+  findings: [],
+  objects: new Map(),
+  titles: new Map(),
+  lack,
+});
+
+/** Evaluates policies, so a server calls it in a thread. */
+export function explainFindings(state: string, decision: DecisionPredicate, shelf: PolicyShelf): Explanation {
+  const kept = keptOf(state, decision);
+  if (typeof kept === 'string') return unexplained(kept);
+  const judged = withInputs(state, (inputs) => {
+    const policies = shelf(decision, inputs);
+    if (policies === undefined) return 'a policy that decided it is not in the state folder of this server';
+    return { policies, findings: judgeAgain(kept, decision, { policies }).decision.findings };
+  });
+  const { policies = [], findings = [] } = typeof judged === 'string' ? {} : judged;
+  const again = Map.groupBy(findings, (one) => keyOf({ ...one, object: objectId(one.object) }));
+  const documents = new Map(kept.change.documents.map((one) => [objectId(objectOf(one)), one]));
+  const objects = objectsOf(decision, documents, kept);
+  return {
+    findings: decision.findings.map((recorded, index): Explained => {
+      const found = again.get(keyOf(recorded))?.shift();
+      const lines = objects.get(recorded.object)?.lines ?? [];
+      const isShown = lines.length > 0;
+      return {
+        message: found?.message,
+        remedy: found?.remedy,
+        line: isShown ? lineAt(lines, recorded.path ?? '') : undefined,
+        edit:
+          isShown && index < MOST_EDITS ? editOf(found, documents.get(recorded.object), lines) : undefined,
+      };
+    }),
+    // The whole values were needed only to compare lines.
+    objects: new Map(
+      [...objects].map(([id, one]) => [
+        id,
+        { ...one, lines: one.lines.map((line) => ({ ...line, exact: '' })) },
+      ]),
+    ),
+    titles: new Map(
+      policies.flatMap(({ rules }) =>
+        rules.flatMap(({ code, title }) => (code === title ? [] : [[code, { title }] as const])),
+      ),
+    ),
+    ...(typeof judged === 'string' && { lack: judged }),
+  };
+}
+
+const keyOf = ({
+  rule,
+  object,
+  path,
+  result,
+}: Pick<RecordedFinding, 'rule' | 'object' | 'path' | 'result'>): string =>
+  JSON.stringify([rule, object, path ?? '', result]);
+
+function objectsOf(
+  { findings }: DecisionPredicate,
+  documents: ReadonlyMap<string, Document>,
+  { change }: KeptInput,
+): ReadonlyMap<string, KeptObject> {
+  const objects = new Map<string, KeptObject>();
+  let room = MOST_LINES;
+  for (const [id, own] of Map.groupBy(findings, ({ object }) => object)) {
+    const document = documents.get(id);
+    if (document === undefined) continue;
+    // A rule about secrets has found a credential at a place that no name gives away.
+    const isSafe =
+      document.id !== undefined &&
+      change.operation !== 'CONNECT' &&
+      !own.some(({ rule }) => rule.startsWith('secrets.'));
+    const lines = isSafe && objects.size < MOST_OBJECTS && room > 0 ? yamlLinesOf(document.value) : [];
+    room -= lines.length;
+    objects.set(id, { file: document.file, start: document.line, lines });
+  }
+  return objects;
+}
+
+function editOf(
+  finding: Finding | undefined,
+  document: Document | undefined,
+  lines: readonly YamlLine[],
+): Explained['edit'] {
+  if (finding?.fix === undefined || document === undefined) return undefined;
+  try {
+    const mended = finding.fix.reduce((value, operation) => applyOperation(value, operation), document.value);
+    const changed = changedLines(lines, yamlLinesOf(mended));
+    const first = changed.findIndex(({ kind }) => kind !== 'same');
+    return first < 0 ? undefined : trimmed(changed.slice(Math.max(0, first - CONTEXT_LINES)));
+  } catch (error) {
+    // The fix needs a registry, or does not fit the object.
+    if (error instanceof Refusal) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// Verifies one row of a server's ledger as a decision record, with the same checks as `verify record`.
+import { createPublicKey } from 'node:crypto';
+import { AttestError, type Reader, type Row } from '../../attest/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { Check } from '../../engine/record/prove.ts';
+import { listsIn } from '../../project/ledger/lists.ts';
+import { bundleOf } from '../ledger/ended.ts';
+import { type Given, type GivenPlace, givenAt, written } from '../ledger/given.ts';
+import { checksOf, isFault } from '../ledger/held.ts';
+import type { Recorded } from '../ledger/recorded.ts';
+
+/** The result of verifying a record. Without `recorded`, not even a bundle could be made. */
+export type RecordProof =
+  | { readonly fault: string; readonly recorded?: undefined }
+  | {
+      /** Why the record does not hold; undefined if it holds. */
+      readonly fault: string | undefined;
+      readonly recorded: Recorded;
+      readonly given: Given;
+      readonly checks: readonly Check[];
+      /** Set if only the server itself vouches for the key. */
+      readonly isByOwnKey: boolean;
+    };
+
+export interface ProofPlace extends GivenPlace {
+  readonly reader: Reader;
+  /** The public keys (SPKI DER) that sign the records of the server. */
+  readonly ownKeys: readonly Uint8Array[];
+}
+
+/** Rejects with {AttestError} LEDGER_UNAVAILABLE */
+export type Prover = (row: Row, decision: DecisionPredicate) => Promise<RecordProof>;
+
+const UNLISTED = /\[(?:KEY|LOG)_UNKNOWN\]$/;
+
+/**
+ * Returns the verifier for the rows of a ledger. A Project often lists only the keys of pipelines, so the server's own key also counts
+ * for admissions and scans. It never counts for a check, because only the Project says which keys may release a change.
+ */
+export function proverOf(place: ProofPlace): Prover {
+  const { reader, ownKeys, state, now } = place;
+  const lists = listsIn(state);
+  const listed = orFault(() => givenAt(place));
+  const own = new Map<Uint8Array, Given>();
+
+  async function prove(
+    row: Row,
+    decision: DecisionPredicate,
+    given: Given,
+    isByOwnKey: boolean,
+  ): Promise<RecordProof> {
+    try {
+      const recorded = {
+        decision,
+        statement: row.payload,
+        bundle: await bundleOf(reader, row, given),
+        lists,
+      };
+      const checks = checksOf(recorded, given);
+      return { fault: checks.find(isFault)?.detail, recorded, given, checks, isByOwnKey };
+    } catch (error) {
+      if (error instanceof AttestError && error.code === 'LEDGER_CORRUPT') return { fault: error.message };
+      throw error;
+    }
+  }
+
+  function ownTrust(der: Uint8Array): Given {
+    const publicKey = createPublicKey({ key: Buffer.from(der), format: 'der', type: 'spki' }).export({
+      format: 'pem',
+      type: 'spki',
+    });
+    const keys = [{ name: 'server', uses: ['record'], environments: ['*'], publicKey }];
+    return { ...written({ keys, logs: [reader.trustedRoot()] }), now };
+  }
+
+  return async (row, decision) => {
+    const proof = typeof listed === 'string' ? { fault: listed } : await prove(row, decision, listed, false);
+    const key = ownKeys.find((der) => Buffer.compare(der, row.publicKey) === 0);
+    if (key === undefined || decision.phase === 'check' || !UNLISTED.test(proof.fault ?? '')) return proof;
+    const given = own.get(key) ?? ownTrust(key);
+    own.set(key, given);
+    return prove(row, decision, given, true);
+  };
+}
+
+function orFault(read: () => Given): Given | string {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof AttestError) return `the server cannot read which keys it trusts [${error.code}]`;
+    throw error;
+  }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+// Loads the policies that replace the recorded ones.
+import type { Project } from '../../engine/context/project.ts';
+import type { Instead } from '../../engine/replay/replay.ts';
+import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import type { Installation } from '../../project/installation.ts';
+import { prepare } from '../../project/policies/prepare.ts';
+import type { PolicyRequest } from '../../project/policies/request.ts';
+
+/** Returns the policies for an environment; undefined if it has none. */
+export type FindInstead = (environment: string | undefined) => Instead | undefined;
+
+interface InsteadTools {
+  readonly installation: Installation;
+  readonly reader: YamlReader;
+  readonly warn: (text: string) => void;
+}
+
+/**
+ * Loads the environments of a Project, or the requested policies alone. They are compiled anew, because a cache must never decide about
+ * signed records.
+ */
+export async function prepareInstead(
+  asked: Omit<PolicyRequest, 'cache' | 'project' | 'environment'>,
+  project: Project | undefined,
+  { installation, reader, warn }: InsteadTools,
+): Promise<FindInstead> {
+  const rulesOf = async (request: PolicyRequest) => {
+    const { rules, warnings } = await prepare(request, installation, reader);
+    for (const warning of warnings) warn(warning);
+    return rules;
+  };
+  if (project === undefined) {
+    const { policies } = await rulesOf(asked);
+    return () => ({ policies });
+  }
+  const ruleSets = new Map<string | undefined, Instead>();
+  for (const environment of project.environments) {
+    const rules = await rulesOf({ ...asked, project, environment });
+    ruleSets.set(environment.name, { policies: rules.policies, settings: rules });
+  }
+  return (environment) => ruleSets.get(environment);
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// Replays records one by one, for `countersign replay` and for the page that tries a change of policy.
+import type { KeptInputs } from '../../attest/index.ts';
+import type { BuiltinServer } from '../../engine/rego/index.ts';
+import { type Change, replayInstead, replaySame } from '../../engine/replay/replay.ts';
+import type { Recorded } from '../ledger/recorded.ts';
+import type { FindInstead } from './instead.ts';
+import type { Replay } from './report.ts';
+import { type PolicyShelf, policyShelf } from './shelf.ts';
+
+export interface ReplaySetting {
+  readonly inputs: KeptInputs;
+  readonly builtins: BuiltinServer;
+  /** Absent: the recorded policies decide again. */
+  readonly instead: FindInstead | undefined;
+  /** The label of objects that names their team. */
+  readonly label: string;
+  /** Whether the caller verifies each record. */
+  readonly isVerified: boolean;
+}
+
+export interface Replaying {
+  /** @param fault why the record does not hold; such a record is counted, but not replayed */
+  add(record: Pick<Recorded, 'decision' | 'statement'>, fault: string | undefined): void;
+  result(): Replay;
+}
+
+type Differing = { readonly id: string; readonly members: readonly string[] };
+
+export function openReplay(setting: ReplaySetting): Replaying {
+  const shelf = policyShelf(setting.builtins);
+  const left: { id: string; why: string }[] = [];
+  const refused: { id: string; why: string }[] = [];
+  const changes: Change[] = [];
+  const repeated: Differing[] = [];
+  return {
+    add(record, fault) {
+      const outcome = fault ?? replayOne(record, setting, shelf);
+      if (typeof outcome === 'string')
+        (fault === undefined ? left : refused).push({ id: record.decision.id, why: outcome });
+      else if ('members' in outcome) repeated.push(outcome);
+      else changes.push(outcome);
+    },
+    result() {
+      const counts = {
+        replayed: changes.length + repeated.length,
+        left,
+        refused,
+        isVerified: setting.isVerified,
+      };
+      const differing = repeated.filter(({ members }) => members.length > 0);
+      return setting.instead === undefined ? { ...counts, differing } : { ...counts, changes };
+    },
+  };
+}
+
+/** The result for one record; a text if it could not be replayed, which says why. */
+function replayOne(
+  { decision, statement }: Pick<Recorded, 'decision' | 'statement'>,
+  { inputs, instead, label }: ReplaySetting,
+  shelf: PolicyShelf,
+): Change | Differing | string {
+  if (decision.inputs === undefined) return 'its inputs were not kept';
+  if (!decision.inputs.replayable)
+    return `it cannot be repeated: ${(decision.inputs.because ?? []).join(', ')}`;
+  const kept = inputs.get('input', decision.inputs.digest.sha256);
+  if (kept === undefined) return 'its inputs are not in the state folder';
+  const record = { decision, statement, kept };
+  if (instead !== undefined) {
+    const others = instead(decision.scope.environment);
+    return others === undefined
+      ? 'that Project does not have its environment'
+      : replayInstead(record, others, label);
+  }
+  const recorded = shelf(decision, inputs);
+  if (recorded === undefined) return 'a policy that decided it is not in the state folder';
+  return { id: decision.id, members: replaySame(record, recorded) };
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+import type { KeptInputs } from '../../attest/index.ts';
+import type { Policy } from '../../engine/policy/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { BuiltinServer } from '../../engine/rego/index.ts';
+import { readPolicy } from '../../engine/replay/policy.ts';
+
+/** Returns the policies that made a decision; undefined if one of them was not kept. */
+export type PolicyShelf = (decision: DecisionPredicate, inputs: KeptInputs) => readonly Policy[] | undefined;
+
+/**
+ * Loads kept policies by their digests, each one once, and never from the cache of compiled policies.
+ * @param most the number of policies that stay loaded
+ */
+export function policyShelf(builtins: BuiltinServer, most = Number.POSITIVE_INFINITY): PolicyShelf {
+  const loaded = new Map<string, Policy>();
+  const load = (digest: string, inputs: KeptInputs): Policy | undefined => {
+    const there = loaded.get(digest);
+    if (there !== undefined) return there;
+    const bytes = inputs.get('policy', digest);
+    const policy = bytes === undefined ? undefined : readPolicy(bytes, digest, builtins);
+    if (loaded.size >= most) loaded.clear();
+    if (policy !== undefined) loaded.set(digest, policy);
+    return policy;
+  };
+  return ({ policies }, inputs) => {
+    const found = policies.flatMap(({ digest }) => load(digest.sha256, inputs) ?? []);
+    return found.length === policies.length ? found : undefined;
+  };
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// `GET /v1/decisions/{id}`. A pipeline polls it while people approve. openapi.yaml describes the answer.
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { ADDRESSES, notFound, type Reply, type Site, type Visit } from '../site/index.ts';
+import { findDecision, type Proved } from './lookup.ts';
+import { ruleTitle } from './rules.ts';
+import { type Cause, type Status, statusOf } from './status.ts';
+
+/** The next step of a pipeline. */
+const NEXT = {
+  'approval.missing': 'wait',
+  'check.needed': 'check-again',
+  'record.expired': 'check-again',
+  'statement.revoked': 'check-again',
+  'statement.unverified': 'stop',
+  'approval.rejected': 'stop',
+  'record.unverified': 'stop',
+  'record.revoked': 'stop',
+  'record.audit': 'stop',
+  findings: 'stop',
+} as const satisfies Record<Cause, string>;
+
+const POLL_SECONDS = 10;
+const MOST_REASONS = 100;
+
+export async function decisionAnswer(site: Site, visit: Visit): Promise<Reply> {
+  const own = await findDecision(site, visit);
+  if (own === undefined)
+    throw notFound(
+      'the decision',
+      'check the id and your access; a dry run and a check without a record leave nothing in the ledger',
+    );
+  const status = await statusOf(site, own);
+  const { id, phase, verdict, time, scope, set } = own.decision;
+  const next = status.reason === undefined ? 'apply' : NEXT[status.reason.code];
+  const reasons = reasonsOf(site, status);
+  const value = {
+    id,
+    status: status.status,
+    next,
+    ...(next === 'wait' && { pollSeconds: POLL_SECONDS }),
+    reasons: reasons.slice(0, MOST_REASONS),
+    ...omittedOf(status, reasons.length),
+    ...(status.status === 'allow' && { allowedBy: referenceOf(status.by) }),
+    ...(status.status !== 'allow' && status.by !== own && { laterCheck: referenceOf(status.by) }),
+    // Nothing that an unverified record says is passed on, so that no client reads an allow in it.
+    ...(own.proof.fault === undefined && {
+      record: {
+        ...referenceOf(own),
+        phase,
+        verdict,
+        set: `sha256:${set.digest.sha256}`,
+        ...scopeOf(scope),
+        time,
+      },
+      approvals: status.approvals.roles.map(({ role, count, given, able }) => ({
+        role,
+        count,
+        given: given.map(({ person }) => person),
+        able: given.length < count ? able : [],
+      })),
+    }),
+    page: ADDRESSES.decision(id),
+  };
+  return { kind: 'json', value };
+}
+
+const scopeOf = ({ environment, application }: DecisionPredicate['scope']) => ({
+  ...(environment !== undefined && { environment }),
+  ...(application !== undefined && { application }),
+});
+
+const referenceOf = ({ indexed, decision: { id, time, startBy } }: Proved) => ({
+  id,
+  entry: indexed.entry,
+  digest: `sha256:${indexed.digest}`,
+  time,
+  ...(startBy !== undefined && { startBy }),
+});
+
+const blocks = ({ result }: { readonly result: string }): boolean => result === 'fail' || result === 'error';
+
+function reasonsOf(site: Site, { reason, by }: Status): readonly object[] {
+  if (reason === undefined) return [];
+  const findings = reason.code === 'findings' ? by.decision.findings.filter(blocks) : [];
+  if (findings.length === 0) return [reason];
+  return findings.map(({ rule, severity, object, path }) => ({
+    code: rule,
+    message: ruleTitle(site, rule) ?? rule,
+    severity,
+    ...(!object.startsWith('///') && { object }),
+    ...(path !== undefined && { path }),
+  }));
+}
+
+function omittedOf({ reason, by }: Status, listed: number): { readonly omittedReasons?: number } {
+  const unlisted = reason?.code === 'findings' ? (by.decision.omittedFindings ?? []).filter(blocks) : [];
+  const omittedReasons = unlisted.reduce((sum, { count }) => sum + count, Math.max(0, listed - MOST_REASONS));
+  return omittedReasons === 0 ? {} : { omittedReasons };
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns recorded findings into the findings of a report, so that the parts of `check --format html` show them.
+import { type Finding, type FindingObject, objectId } from '../../engine/decide/finding.ts';
+import { isApprovalRule, isWaivable } from '../../engine/people/index.ts';
+import type { RecordedFinding } from '../../engine/record/predicate.ts';
+import { diffLinesPart, html, type Part, plural, section } from '../../pages/parts/index.ts';
+import { type Arranged, arranged, type Served } from '../../pages/report/arranged.ts';
+import { objectsList } from '../../pages/report/objects.ts';
+import type { Group } from '../../pages/report/places.ts';
+import { rulesPart } from '../../pages/report/rules.ts';
+import { objectName } from '../../pages/report/words.ts';
+import { linesAround } from '../../pages/yaml/index.ts';
+import type { Explained } from '../../reports/explain/findings.ts';
+import { ADDRESSES } from '../site/index.ts';
+import { exceptionPart } from './people.ts';
+import { ruleCure, ruleTitle } from './rules.ts';
+import type { DecisionView } from './view.ts';
+
+/** The findings of a page. Those about approvals are left out, because the signature lines show them. */
+export interface Findings {
+  /** Errors, failures and warnings. */
+  readonly found: Arranged;
+  /** Findings that were waived, exempted or only recorded. */
+  readonly passed: Arranged;
+}
+
+/** An object by its id. A record has only the group, so the version is left empty. */
+function objectOf(id: string): FindingObject {
+  const [group = '', kind = '', namespace = '', ...name] = id.split('/');
+  return { apiVersion: group === '' ? '' : `${group}/`, kind, namespace, name: name.join('/') };
+}
+
+export function findingsOf(view: DecisionView): Findings {
+  const { decision, explanation } = view;
+  const said = new Map<Finding, Explained>();
+  for (const [index, recorded] of decision.findings.entries()) {
+    const explained = explanation.findings[index] ?? {};
+    if (!isApprovalRule(recorded.rule) || recorded.waiver !== undefined)
+      said.set(findingOf(recorded, explained, view), explained);
+  }
+  const served = servedOf(view, said);
+  const isPassed = ({ result, waiver }: Finding): boolean => result === 'skip' || waiver !== undefined;
+  const all = [...said.keys()];
+  return {
+    found: {
+      ...arranged(
+        {},
+        all.filter((one) => !isPassed(one)),
+        'f',
+      ),
+      served,
+    },
+    passed: { ...arranged({}, all.filter(isPassed), 'w'), served },
+  };
+}
+
+function findingOf(
+  { object, ...recorded }: RecordedFinding,
+  explained: Explained,
+  view: DecisionView,
+): Finding {
+  const { rule } = recorded;
+  const kept = view.explanation.objects.get(object);
+  const remedy = explained.remedy ?? ruleCure(rule);
+  const title = ruleTitle(view.site, rule)?.replaceAll('`', '');
+  const isOwn = ruleCure(rule) !== undefined;
+  // The line counts in the kept object. It only groups findings and is never shown.
+  const location = kept && {
+    file: view.decision.phase === 'check' ? kept.file : '-',
+    line: (explained.line ?? 0) + 1,
+    column: 1,
+  };
+  return {
+    ...recorded,
+    object: objectOf(object),
+    message: explained.message ?? (isOwn && title ? title : `Not met: ${title ?? rule}`),
+    ...(remedy !== undefined && { remedy }),
+    ...(location && { location }),
+  };
+}
+
+function servedOf(view: DecisionView, said: ReadonlyMap<Finding, Explained>): Served {
+  const { decision, explanation } = view;
+  const keptOf = ({ object }: Finding) => explanation.objects.get(objectId(object));
+  return {
+    placeOf(finding) {
+      const file = decision.phase === 'check' ? keptOf(finding)?.file : undefined;
+      const name = objectName(finding.object) || 'the change as a whole';
+      return file === undefined || file === '-' ? name : `${name} in ${file}`;
+    },
+    figureOf(group) {
+      const kept = keptOf(group[0]);
+      const marked = group.flatMap((one) => said.get(one)?.line ?? []);
+      const lines = linesAround(kept?.lines ?? [], marked).map(
+        ({ text, isMarked }) => html`<span${isMarked ? html` class="here"` : undefined}>${text}</span>`,
+      );
+      const origin =
+        decision.phase === 'check' && kept
+          ? `The object begins at ${kept.file === '-' ? 'standard input' : kept.file}:${kept.start}. `
+          : '';
+      const paths = [...new Set(group.map(({ path }) => path || 'the whole object'))].join(', ');
+      return lines.length === 0
+        ? html`<figure><figcaption>${origin}At ${paths}</figcaption></figure>`
+        : html`<figure class="decision-lines"><figcaption>${origin}Lines of the kept copy:</figcaption><pre>${lines}</pre></figure>`;
+    },
+    moreOf: (group) => moreOf(group, group.map((one) => said.get(one)?.edit).find(Boolean), view),
+  };
+}
+
+function moreOf([first]: Group, edit: Explained['edit'], view: DecisionView): Part {
+  const { rule, result, object, waiver, inherited, wouldDeny, exemption } = first;
+  const { id, scope } = view.decision;
+  const notes = [
+    waiver === undefined ? undefined : exceptionPart(waiver, view),
+    inherited ? html`<p>The object had this finding before the change, so it only warns.</p>` : undefined,
+    wouldDeny && !inherited && !exemption
+      ? html`<p>This would deny if the rule were enforced.</p>`
+      : undefined,
+  ];
+  const asked = { rule, object: objectId(object), decision: id };
+  const waive =
+    result === 'fail' && isWaivable(rule) && scope.environment !== undefined && mayWaive(view)
+      ? html` · <a href="${ADDRESSES.newWaiver(scope.environment, asked)}">Ask for a waiver</a>`
+      : undefined;
+  const fix =
+    edit && result !== 'skip'
+      ? diffLinesPart(html`The edit of <code>countersign check --fix</code>`, edit)
+      : undefined;
+  return [fix, notes, html`<p><a href="${ADDRESSES.rule(rule)}">About this rule</a>${waive}</p>`];
+}
+
+/** Whether the Project has waivers, and the record is one to build on. */
+export const mayWaive = ({ site, proof }: DecisionView): boolean =>
+  proof.fault === undefined && site.found()?.project.waivers !== undefined;
+
+const countOf = ({ objects }: Arranged): number =>
+  objects.flat().reduce((sum, { group }) => sum + group.length, 0);
+
+/** The sections with the findings that block or warn, and with those that were let through. */
+export function findingsSections({ decision, explanation }: DecisionView, { found, passed }: Findings): Part {
+  const omitted = (decision.omittedFindings ?? []).map(
+    ({ rule, result, count }) =>
+      html`<li>${plural(count, 'more finding')} of <a href="${ADDRESSES.rule(rule)}">${rule}</a> (${result})</li>`,
+  );
+  const lack =
+    explanation.lack === undefined
+      ? undefined
+      : html`<p class="quiet">Messages are missing: ${explanation.lack}. A record holds only the rule and the place of each finding.</p>`;
+  const more =
+    omitted.length === 0
+      ? undefined
+      : html`<div class="note"><p>The record only counts these. The output of the check has them all.</p><ul>${omitted}</ul></div>`;
+  const [all, through] = [countOf(found), countOf(passed)];
+  return [
+    all === 0 && more === undefined
+      ? undefined
+      : section(
+          `${plural(all, 'finding')} in ${plural(found.objects.length, 'object')}`,
+          'Each place, and how to fix it.',
+          html`<div class="stack">${lack}${objectsList(found)}${more}</div>`,
+        ),
+    through === 0
+      ? undefined
+      : section(
+          `${plural(through, 'finding')} let through`,
+          'Signed for by people, exempted by the Project, or only recorded.',
+          html`<div class="stack">${all === 0 ? lack : undefined}${objectsList(passed, 10)}</div>`,
+        ),
+  ];
+}
+
+/** The section that lists the rules, also those that found nothing. */
+export function rulesSection({ site, decision, explanation }: DecisionView, { found }: Findings): Part {
+  const codes = [...Object.keys(decision.passed), ...decision.findings.map(({ rule }) => rule)];
+  const shipped = codes.flatMap((code) => {
+    const title = ruleCure(code) === undefined ? ruleTitle(site, code) : undefined;
+    return title === undefined ? [] : [[code, { title }] as const];
+  });
+  // A rule whose finding was let through has found something, although other objects passed it.
+  const hit = new Set([...decision.findings, ...(decision.omittedFindings ?? [])].map(({ rule }) => rule));
+  const passed = Object.fromEntries(Object.entries(decision.passed).filter(([code]) => !hit.has(code)));
+  return rulesPart({ titles: new Map([...shipped, ...explanation.titles]), decision: { passed } }, found);
+}

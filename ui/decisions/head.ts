@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// The top of a decision's page: the verdict in words, and the lines of everybody who stands behind it.
+import { isApprovalRule } from '../../engine/people/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import {
+  capitalised,
+  type Html,
+  headline,
+  html,
+  linesPart,
+  type Mark,
+  mark,
+  type Part,
+  plural,
+  type SignatureLine,
+  timePart,
+} from '../../pages/parts/index.ts';
+import { stageMark } from '../changes/index.ts';
+import { objectLabel } from '../diff/index.ts';
+import { approvalLines } from '../people/index.ts';
+import { ADDRESSES } from '../site/index.ts';
+import type { DecisionView } from './view.ts';
+
+/** The verdict of a page. */
+export interface Words {
+  readonly kind: Mark;
+  readonly title: string;
+  readonly lead: Part;
+}
+
+type Counted = { readonly rule: string; readonly result: string; readonly waiver?: string };
+
+/** Counts findings, also those that the record only counts. */
+const count = (
+  { findings, omittedFindings = [] }: DecisionPredicate,
+  is: (one: Counted) => boolean,
+): number => omittedFindings.filter(is).reduce((sum, one) => sum + one.count, findings.filter(is).length);
+
+export const failuresOf = (decision: DecisionPredicate): number =>
+  count(decision, ({ rule, result }) => result === 'fail' && !isApprovalRule(rule));
+
+export const placeOf = ({ scope }: DecisionPredicate): string => scope.environment ?? 'the cluster';
+
+export function wordsOf(view: DecisionView): Words {
+  const { decision, status, proof, later } = view;
+  const { code, message = '' } = status.reason ?? {};
+  const why = `${capitalised(message)}.`;
+  if (proof.fault !== undefined)
+    return {
+      kind: 'error',
+      title: 'Not verified: this record proves nothing',
+      lead: html`Verification failed: ${proof.fault}. Treat the change as denied. Everything below is only what the record claims.`,
+    };
+  if (decision.phase === 'audit') return scanWords(decision);
+  const link =
+    later && html`<a href="${ADDRESSES.decision(later.decision.id)}">A later check of the same objects</a>`;
+  if (code === 'approval.rejected') return { kind: 'deny', title: 'Rejected', lead: why };
+  if (code === 'record.revoked' || code === 'statement.revoked')
+    return { kind: 'deny', title: 'Revoked: this decision allows nothing', lead: why };
+  if (code === 'statement.unverified')
+    return {
+      kind: 'error',
+      title: 'Blocked: signed statements cannot be verified',
+      lead: `${why} An administrator sees the fault on the overview.`,
+    };
+  if (code === 'approval.missing')
+    return {
+      kind: 'waits',
+      title: `Waits for approval: ${message}`,
+      lead: `No rule objects. Nothing of this change may reach ${placeOf(decision)} until people have approved it.`,
+    };
+  if (code === 'check.needed')
+    return {
+      kind: 'waits',
+      title: 'Approved: check again to release it',
+      lead: 'This record is still a denial. A new check counts the approvals, and writes the record that allows the change.',
+    };
+  if (status.by.indexed.entry !== view.indexed.entry)
+    return status.by.decision.verdict === 'allow'
+      ? {
+          kind: 'allow',
+          title: 'Approved, and allowed by a later check',
+          lead: html`This check waited for approvals, so its own record is a denial. ${link} allowed them.${timeLimitOf(view)}`,
+        }
+      : {
+          kind: 'deny',
+          title: 'Denied by a later check',
+          lead: html`This check waited for approvals. ${link} did not allow them.`,
+        };
+  const since =
+    link && html` ${link} ${later?.decision.verdict === 'allow' ? 'allowed them' : 'did not allow them'}.`;
+  const words = code === 'findings' ? deniedWords(view) : allowedWords(view);
+  const isNews = later !== undefined && (code === 'findings' || later.decision.verdict !== 'allow');
+  return isNews ? { ...words, lead: [words.lead, since] } : words;
+}
+
+function scanWords(decision: DecisionPredicate): Words {
+  const lead = 'This is a scan of running objects. It blocks nothing, and allows nothing.';
+  if (decision.verdict === 'error') return { kind: 'error', title: 'The scan ended with an error', lead };
+  const failures = failuresOf(decision);
+  return {
+    kind: failures === 0 ? 'allow' : 'warn',
+    title: `The scan found ${failures === 0 ? 'no failure' : plural(failures, 'failure')}`,
+    lead,
+  };
+}
+
+function deniedWords({ decision, status }: DecisionView): Words {
+  const lead =
+    decision.phase === 'check'
+      ? `This check lets nothing of the change reach ${placeOf(decision)}.`
+      : 'The webhook refused the request.';
+  if (decision.verdict === 'error')
+    return {
+      kind: 'error',
+      title: 'No answer: the decision ended with an error',
+      lead: `${lead} An error is never an allow.`,
+    };
+  const failures = failuresOf(decision);
+  const then = status.approvals.state === 'waiting' ? ', then get it approved' : '';
+  return {
+    kind: 'deny',
+    title:
+      failures === 0
+        ? 'Denied: the approvals do not count'
+        : `Denied: fix ${plural(failures, 'failure')}${then}`,
+    lead,
+  };
+}
+
+function allowedWords(view: DecisionView): Words {
+  const { decision } = view;
+  const { objects, rules } = decision.evaluated;
+  const warnings = count(decision, ({ result, waiver }) => result === 'warn' && waiver === undefined);
+  const checked = `${plural(objects, 'object')} checked against ${plural(rules, 'rule')}.`;
+  const isExempt = decision.findings.some(({ exemption }) => exemption !== undefined);
+  const limit = timeLimitOf(view);
+  if (decision.basis !== 'policy' || isExempt) {
+    const by =
+      decision.basis === 'policy' ? 'an exemption' : decision.basis === 'waiver' ? 'a waiver' : 'break-glass';
+    return {
+      kind: 'waived',
+      title: `Allowed by ${by}`,
+      lead: html`${checked} The rules alone would deny it.${limit}`,
+    };
+  }
+  return {
+    kind: 'allow',
+    title: warnings === 0 ? 'Allowed' : `Allowed, with ${plural(warnings, 'warning')}`,
+    lead: html`${checked}${limit}`,
+  };
+}
+
+function timeLimitOf({ status }: DecisionView): Part {
+  const { startBy } = status.by.decision;
+  if (startBy === undefined) return undefined;
+  return status.reason?.code === 'record.expired'
+    ? html` The time to apply it first ended on ${timePart(startBy)}, so a new deployment needs a new check.`
+    : html` It must be applied first by ${timePart(startBy)}.`;
+}
+
+/** The subject of a decision: `shop 2.1.0 to production`, or `Update of Deployment shop/web in production`. */
+export function subjectOf({ decision, indexed, change }: DecisionView): string {
+  const { phase, scope, request } = decision;
+  const object = indexed.object === undefined ? 'an object' : objectLabel(indexed.object);
+  const where =
+    scope.environment === undefined ? '' : ` ${phase === 'check' ? 'to' : 'in'} ${scope.environment}`;
+  if (phase === 'check') return `${change?.name ?? scope.application ?? object}${where}`;
+  if (phase === 'audit') return `Scan of ${object}${where}`;
+  const part = request?.subResource === undefined ? '' : ` (${request.subResource})`;
+  return `Request to ${scope.operations.join(', ').toLowerCase()} ${object}${part}${where}`;
+}
+
+export function headPart(view: DecisionView, { kind, title, lead }: Words): Html {
+  const { change, decision, indexed, proof, status, visitor } = view;
+  const { requester, time, policies, evaluated } = decision;
+  const above =
+    change === undefined
+      ? subjectOf(view)
+      : html`<a href="${ADDRESSES.change(change.environment, change.set)}">${subjectOf(view)}</a> · now: ${stageMark(change.stage)}`;
+  const isProved = proof.fault === undefined;
+  const record = `Record ${indexed.entry.toLocaleString('en-US')}`;
+  const lines: readonly SignatureLine[] = [
+    requester === undefined
+      ? { kind: 'open', name: 'Requester unknown', note: html`Decided ${timePart(time)}` }
+      : {
+          kind: isProved && requester.trust === 'verified' ? 'pen' : 'done',
+          name: requester.id,
+          note: html`Asked ${timePart(time)}${requester.trust === 'verified' ? '' : '. The name is not proved'}`,
+        },
+    {
+      name: policies.map(({ name }) => name).join(', ') || 'No policy',
+      note: `Judged by ${plural(evaluated.rules, 'rule')}`,
+    },
+    ...(isProved ? approvalLines(status.approvals, visitor) : []),
+    isProved
+      ? { name: record, note: html`<a href="#proof">Signed and in the ledger</a>` }
+      : { kind: 'open', name: record, note: html`<a href="#proof">Does not verify</a>` },
+  ];
+  return headline({ above, title: mark(kind, title), lead, below: linesPart(lines) });
+}

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+// The list of decisions, with its filters and its CSV.
+import {
+  emptyPart,
+  filterForm,
+  fold,
+  headline,
+  html,
+  inputField,
+  olderPart,
+  type Part,
+  plural,
+  selectField,
+  tablePart,
+} from '../../pages/parts/index.ts';
+import { environmentsOf } from '../records/index.ts';
+import {
+  ADDRESSES,
+  choiceIn,
+  narrowed,
+  numberIn,
+  type RecordFilter,
+  type Reply,
+  type Site,
+  textIn,
+  timeIn,
+  UiError,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { decisionsTable } from './columns.ts';
+
+const PAGE = 50;
+const MOST_ROWS = 5000;
+const TEXTS = {
+  rule: 'Rule',
+  project: 'Project',
+  team: 'Team',
+  group: 'Group',
+  requester: 'Asked by',
+  set: 'Set digest',
+  from: 'From (UTC)',
+  to: 'To (UTC)',
+} as const;
+const VERDICTS = [
+  ['deny', 'Denied'],
+  ['pending', 'Lacked approvals'],
+  ['allow', 'Allowed'],
+  ['error', 'No answer'],
+] as const;
+const PHASES = [
+  ['check', 'Checks'],
+  ['admission', 'Admissions'],
+  ['audit', 'Scans'],
+] as const;
+
+type Asked = Readonly<Record<string, string | undefined>>;
+
+function filterOf({ query, visitor }: Visit): RecordFilter {
+  const text = (name: string): string | undefined => textIn(query, name);
+  const set = text('set')?.replace(/^sha256:/, '');
+  if (set !== undefined && !/^[0-9a-f]{64}$/.test(set))
+    throw new UiError(
+      'UI_REQUEST',
+      'the parameter "set" must be a whole SHA-256 digest',
+      'use its 64 hex digits',
+    );
+  return {
+    scope: narrowed(visitor.scope, text('environment')),
+    kind: 'decision',
+    verdict: choiceIn(
+      query,
+      'verdict',
+      VERDICTS.map(([value]) => value),
+    ),
+    phase: choiceIn(
+      query,
+      'phase',
+      PHASES.map(([value]) => value),
+    ),
+    rule: text('rule'),
+    project: text('project'),
+    team: text('team'),
+    group: text('group'),
+    requester: text('requester'),
+    set,
+    from: timeIn(query, 'from', 'start'),
+    to: timeIn(query, 'to', 'end'),
+  };
+}
+
+export async function listPage(site: Site, visit: Visit): Promise<Reply> {
+  const { query, wantsCsv } = visit;
+  const filter = filterOf(visit);
+  const asked: Asked = Object.fromEntries(
+    ['environment', 'verdict', 'phase', ...Object.keys(TEXTS)].map((name) => [name, textIn(query, name)]),
+  );
+  const before = numberIn(query, 'before');
+  const limit = numberIn(query, 'limit', { least: 1, most: wantsCsv ? MOST_ROWS : 500 });
+  const { records, next } = site.records.list(filter, {
+    limit: limit ?? (wantsCsv ? MOST_ROWS : PAGE),
+    before,
+  });
+  const address = (more: Readonly<Record<string, string | number | undefined>>): string =>
+    withQuery(ADDRESSES.decisions(), { ...asked, limit, ...more });
+  const { done, total } = site.records.progress();
+  const isWhole = total - done < PAGE;
+  const table = decisionsTable(records);
+  if (wantsCsv && !isWhole)
+    throw new UiError(
+      'UI_UNAVAILABLE',
+      'the server is still reading the ledger, so the file would be incomplete',
+      'try again in a moment',
+    );
+  if (wantsCsv)
+    return {
+      kind: 'csv',
+      name: 'decisions.csv',
+      table,
+      ...(next !== undefined && { next: address({ before: next, format: 'csv' }) }),
+    };
+  const isFiltered = Object.values(asked).some((value) => value !== undefined);
+  const title =
+    records.length === 0
+      ? isWhole
+        ? isFiltered || before !== undefined
+          ? 'No decision matches'
+          : 'No decision is recorded yet'
+        : 'The ledger is still being read'
+      : `${before !== undefined ? `${plural(records.length, 'older decision')}` : next !== undefined ? `The newest ${plural(records.length, 'decision')}` : plural(records.length, 'decision')}${isFiltered ? ' for this filter' : ''}`;
+  const lead =
+    'Each line repeats what its record says. The page of a decision verifies the record, and says where the change stands now.';
+  const list =
+    records.length === 0
+      ? emptyOf(isFiltered || before !== undefined, isWhole)
+      : [
+          tablePart(table, address({ before, limit: undefined, format: 'csv' })),
+          next === undefined
+            ? undefined
+            : html`<p class="csv quiet">The file has up to ${MOST_ROWS.toLocaleString('en-US')} decisions. Narrow the dates to get older ones.</p>`,
+          olderPart(next === undefined ? undefined : address({ before: next }), 'Older decisions'),
+        ];
+  const main = [
+    headline({ title, lead, below: formOf(site, visit, asked) }),
+    html`<div class="decision-list">${list}</div>`,
+  ];
+  return { kind: 'page', title: 'Decisions', current: 'decisions', main, isLive: before === undefined };
+}
+
+function emptyOf(isFiltered: boolean, isWhole: boolean): Part {
+  if (!isWhole)
+    return emptyPart(
+      'Matching decisions may be among the records that are not read yet. Load this page again in a moment.',
+    );
+  return isFiltered
+    ? emptyPart(html`Remove a filter, or <a href="${ADDRESSES.decisions()}">show all decisions</a>.`)
+    : emptyPart(
+        'The webhook records each admission. A pipeline records its check like this:',
+        'countersign check deploy --env ENVIRONMENT --server URL',
+      );
+}
+
+function formOf(site: Site, { visitor }: Visit, asked: Asked): Part {
+  const select = (name: string, label: string, options: readonly (readonly [string, string])[]): Part =>
+    selectField({ name, label, value: asked[name] ?? '' }, [['', 'All'], ...options]);
+  const names = [
+    ...new Set([
+      ...environmentsOf(site, visitor.scope),
+      ...(asked['environment'] === undefined ? [] : [asked['environment']]),
+    ]),
+  ];
+  const texts = Object.entries(TEXTS).map(([name, label]) => {
+    const value = asked[name];
+    // A date field would drop a time of day.
+    return inputField(
+      { name, label, value },
+      (name === 'from' || name === 'to') && (value?.length ?? 0) <= 10 ? 'date' : 'text',
+    );
+  });
+  const hasMore = Object.keys(TEXTS).some((name) => asked[name] !== undefined);
+  return filterForm(ADDRESSES.decisions(), [
+    select(
+      'environment',
+      'Environment',
+      names.map((name) => [name, name]),
+    ),
+    select('verdict', 'Verdict', VERDICTS),
+    select('phase', 'Kind', PHASES),
+    html`<div class="decision-more">${fold(html`<span>More filters</span>`, html`<div class="filter">${texts}</div>`, hasMore)}</div>`,
+  ]);
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the record of a decision in the ledger, and verifies it.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openReader } from '../../attest/index.ts';
+import { EngineError } from '../../engine/index.ts';
+import { type DecisionPredicate, decisionOf } from '../../engine/record/predicate.ts';
+import { digestOfStatement } from '../../engine/record/revocation.ts';
+import { type Prover, proverOf, type RecordProof } from '../../reports/explain/proof.ts';
+import { within } from '../diff/index.ts';
+import { type IndexedRecord, mayRead, type Site, UiError, type Visit } from '../site/index.ts';
+
+/** A decision of the ledger with the result of its verification. */
+export interface Proved {
+  readonly indexed: IndexedRecord;
+  readonly decision: DecisionPredicate;
+  readonly proof: RecordProof;
+}
+
+const UUID_7 = /^([0-9a-f]{8})-([0-9a-f]{4})-7[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}$/;
+/** A record may wait this long in the journal. The time includes differences between clocks. */
+const YOUNG_MS = 30_000;
+const PAUSE_MS = 250;
+const TRIES = 10;
+const CATCH_UP_MS = 1000;
+/** Anybody who can write to the ledger can repeat an id, so several records are tried. */
+const MOST_TWINS = 10;
+
+/** Whether an id was issued a moment ago. A UUIDv7 begins with its time. */
+export function isYoung(id: string, now: Date): boolean {
+  const [, high, low] = UUID_7.exec(id) ?? [];
+  return Math.abs(now.getTime() - Number.parseInt(`${high}${low}`, 16)) < YOUNG_MS;
+}
+
+/** Lets the index read new records for a moment. Returns whether it now has all that the ledger had before. */
+export async function isCaughtUp({ records }: Pick<Site, 'records'>): Promise<boolean> {
+  const { total: before } = records.progress();
+  const isDone = await within(
+    CATCH_UP_MS,
+    records.catchUp().then(() => true),
+  );
+  const { done, total } = records.progress();
+  // A busy server adds records all the time, so the index need not reach those that came meanwhile.
+  return done >= (isDone ? total : Math.max(1, before));
+}
+
+/** Opens the verifier for this request. Rejects with {AttestError} LEDGER_* */
+export async function proverFor(site: Site): Promise<Prover> {
+  const [reader, ownKeys] = [await openReader(await site.rows()), (await site.server?.recordKeys()) ?? []];
+  return proverOf({ found: site.found(), state: site.place.state, now: site.host.now(), reader, ownKeys });
+}
+
+/** Reads and verifies an indexed decision. Undefined if retention has removed it, or if the row is not the one that was indexed. */
+export async function provedOf(
+  site: Site,
+  indexed: IndexedRecord,
+  prover: Prover,
+): Promise<Proved | undefined> {
+  const row = await site.records.row(indexed.entry);
+  if (row === undefined || digestOfStatement(row.payload) !== indexed.digest) return undefined;
+  const decision = decisionOf(row.payload);
+  return decision instanceof EngineError
+    ? undefined
+    : { indexed, decision, proof: await prover(row, decision) };
+}
+
+/**
+ * Finds the decision that the address names. Undefined if it is missing or hidden from the visitor; both take the same way.
+ * @throws {UiError} UI_UNAVAILABLE if the index is incomplete, so that the record may still come
+ */
+export async function findDecision(
+  site: Site,
+  { visitor, params, signal }: Visit,
+): Promise<Proved | undefined> {
+  const id = (params['id'] ?? '').toLowerCase();
+  async function look(): Promise<Proved | undefined> {
+    const scope = visitor.how === 'job' ? 'all' : visitor.scope;
+    const { records } = site.records.list({ scope, kind: 'decision', id }, { limit: MOST_TWINS, after: -1 });
+    const readable: Proved[] = [];
+    for (const indexed of records.toSorted((a, b) => a.entry - b.entry)) {
+      const proved = await provedOf(site, indexed, await proverFor(site));
+      if (proved !== undefined && mayRead(visitor, proved.decision)) readable.push(proved);
+    }
+    return readable.find(({ proof }) => proof.fault === undefined) ?? readable[0];
+  }
+  let found = await look();
+  for (let tries = 1; found === undefined; tries++) {
+    const isComplete = await isCaughtUp(site);
+    found = await look();
+    if (found === undefined && !isComplete) throw stillReading();
+    if (found !== undefined || tries >= TRIES || signal.aborted || !isYoung(id, site.host.now())) break;
+    await sleep(PAUSE_MS);
+  }
+  return found;
+}
+
+export const stillReading = (): UiError =>
+  new UiError(
+    'UI_UNAVAILABLE',
+    'the server has not read all records of the ledger yet',
+    'try again in a moment',
+  );

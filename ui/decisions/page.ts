@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page of one decision, and the page for an id without a record.
+import { facts, headline, html, type Part, section } from '../../pages/parts/index.ts';
+import { admissionDiffOf, admissionDiffPart, diffOfDecision, diffPart, diffSummary } from '../diff/index.ts';
+import { ADDRESSES, type Reply, type Site, sees, type Visit } from '../site/index.ts';
+import { evidenceSection } from './evidence.ts';
+import { findingsOf, findingsSections, rulesSection } from './findings.ts';
+import { headPart, subjectOf, wordsOf } from './head.ts';
+import { findDecision, isYoung } from './lookup.ts';
+import { approversSection } from './people.ts';
+import { proofSection } from './proof.ts';
+import { type DecisionView, type Explaining, viewOf } from './view.ts';
+import { waySection } from './way.ts';
+
+export async function decisionPage(site: Site, visit: Visit, explaining: Explaining): Promise<Reply> {
+  const own = await findDecision(site, visit);
+  if (own === undefined) return missingPage(site, visit);
+  const view = await viewOf(site, visit.visitor, own, explaining);
+  const [words, findings] = [wordsOf(view), findingsOf(view)];
+  const main = [
+    headPart(view, words),
+    waySection(view, findings),
+    approversSection(view),
+    findingsSections(view, findings),
+    await diffSection(view),
+    rulesSection(view, findings),
+    evidenceSection(view),
+    await proofSection(view),
+  ];
+  return {
+    kind: 'page',
+    title: `${words.title.split(':')[0]}: ${subjectOf(view)}`,
+    current: 'decisions',
+    main,
+    isLive: view.status.status === 'pending',
+    ...(view.isExplaining && { refreshSeconds: 2 }),
+  };
+}
+
+async function diffSection({ site, decision }: DecisionView): Promise<Part> {
+  if (decision.phase === 'audit') return undefined;
+  if (decision.phase === 'admission')
+    return section(
+      'The request',
+      'The object as the API server sent it.',
+      admissionDiffPart(admissionDiffOf(site.place.state, decision)),
+    );
+  const diff = await diffOfDecision(site, decision);
+  return section('Differences', `${diffSummary(diff)}.`, diffPart(diff));
+}
+
+const WHY_MISSING = facts([
+  ['A dry run', html`<code>kubectl --dry-run=server</code> gets an answer and an id, but leaves no record.`],
+  [
+    'A check without a record',
+    html`Only <code>check --server</code> and <code>check --record</code> write one.`,
+  ],
+  [
+    'Another ledger',
+    html`A job with its own state folder keeps the record there. Run <code>countersign explain ID</code> in that folder.`,
+  ],
+  [
+    'A spooled record',
+    html`While the ledger is unavailable, records wait in a spool. They appear when it is back, or after <code>countersign records drain</code>.`,
+  ],
+  ['An old record', 'The retention of the ledger may have removed it.'],
+  ['No access', 'Decisions of environments that you may not see look the same as missing ones.'],
+]);
+
+async function missingPage(site: Site, { visitor, params }: Visit): Promise<Reply> {
+  const id = (params['id'] ?? '').toLowerCase();
+  const bundle = (await site.server?.sets())?.find(
+    (one) => one.id === id && one.refusal === undefined && sees(visitor.scope, one.environment),
+  );
+  if (bundle !== undefined)
+    return { kind: 'redirect', to: ADDRESSES.change(bundle.environment, bundle.digest) };
+  const isNew = isYoung(id, site.host.now());
+  const title = isNew ? 'This decision is not in the ledger yet' : 'This decision was not found';
+  const lead = isNew
+    ? 'Its id is only seconds old, and the record may still be in the journal. This page loads itself again.'
+    : 'No record that you may see has this id.';
+  const above = html`<a href="${ADDRESSES.decisions()}">All decisions</a>`;
+  const main = [
+    headline({ above, title, lead }),
+    section('Possible reasons', 'An id without a record allows nothing.', WHY_MISSING),
+  ];
+  return {
+    kind: 'page',
+    title,
+    current: 'decisions',
+    main,
+    status: 404,
+    ...(isNew && { refreshSeconds: 3 }),
+  };
+}

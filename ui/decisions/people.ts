@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+// The people of a decision: those who can approve it, and those who signed for its exceptions.
+import {
+  type Html,
+  html,
+  listed,
+  mark,
+  type Part,
+  section,
+  tableOf,
+  tablePart,
+  timePart,
+} from '../../pages/parts/index.ts';
+import { ADDRESSES } from '../site/index.ts';
+import type { DecisionView } from './view.ts';
+
+interface Approver {
+  readonly person: string;
+  readonly role: string;
+  readonly state: Part;
+}
+
+/** The people of each role, while the change still needs approvals. */
+export function approversSection({ status, visitor }: DecisionView): Part {
+  const { state, roles, rejections } = status.approvals;
+  if (rejections.length > 0) {
+    const lines = rejections.map(
+      ({ person, time, reason }) => html`<li><b>${person}</b>, ${timePart(time)}: “${reason}”</li>`,
+    );
+    return section(
+      'Rejected',
+      'Only the same person can take a rejection back.',
+      html`<ul class="stack">${lines}</ul>`,
+    );
+  }
+  if (state !== 'waiting' || status.by.decision.verdict !== 'deny' || status.by.proof.fault !== undefined)
+    return undefined;
+  const people = roles.flatMap(({ role, given, able, excluded }): readonly Approver[] => [
+    ...given.map(({ person }) => ({ person, role, state: mark('allow', 'Has approved') })),
+    ...able.map((person) => ({ person, role, state: mark('waits', 'Can approve') })),
+    ...excluded.map(({ person, why }) => ({
+      person,
+      role,
+      state: html`<span class="quiet">Cannot: ${why}</span>`,
+    })),
+  ]);
+  const table = tableOf<Approver>(
+    'People who can approve',
+    [
+      { name: 'Person', cell: ({ person }) => (person === visitor.person ? `${person} (you)` : person) },
+      { name: 'Role', cell: ({ role }) => role },
+      { name: 'State', cell: (one) => ({ text: '', shown: one.state }) },
+    ],
+    people,
+  );
+  const needs = listed(roles.map(({ role, count }) => `${count} as ${role}`));
+  const nobody = html`<p class="note">Nobody can approve: the Project of this server names no person for these roles.</p>`;
+  return section(
+    'People who can approve',
+    html`The environment requires approvals: ${needs}.`,
+    people.length === 0 ? nobody : tablePart(table),
+  );
+}
+
+/** The waiver or break-glass that let a finding through. */
+export function exceptionPart(id: string, { gathered, decision }: DecisionView): Html {
+  const signed = gathered?.signed.find((one) => one.id === id);
+  if (signed?.kind === 'break-glass') {
+    const { incident, reason, until } = signed.statement.predicate;
+    return html`<p>Break-glass by ${signed.person} for the incident ${incident}, until ${timePart(until)}: “${reason}”</p>`;
+  }
+  if (signed?.kind !== 'waiver')
+    return html`<p>Signed for in <code>sha256:${id}</code>. This server has no valid copy of that statement.</p>`;
+  const { ticket, reason } = signed.statement.predicate;
+  const waiver = gathered?.standing.waivers.find((one) => one.id === id);
+  const state =
+    waiver === undefined
+      ? ', but no longer counts'
+      : html` and approved by ${waiver.approver}, until ${timePart(waiver.expires)}`;
+  const link = html`<a href="${ADDRESSES.waiver(decision.scope.environment ?? '', id)}">The waiver</a>`;
+  return html`<p>${link} was asked for by ${signed.person}${state}. Ticket ${ticket}: “${reason}”</p>`;
+}

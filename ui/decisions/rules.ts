@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+// Words for a rule, from its page or from the help of the engine. They stand in where the message of a finding is unknown.
+import { FINDING_HELP } from '../../engine/error_help.ts';
+import { readRulePage } from '../../project/policies/pages.ts';
+import type { Site } from '../site/index.ts';
+
+const HELP = new Map(Object.entries(FINDING_HELP));
+/** Only shipped rules enter this map, so it stays small. */
+const titles = new Map<string, string>();
+
+/** The title of a shipped rule, or the cause of one of the engine's own findings. */
+export function ruleTitle({ installation }: Pick<Site, 'installation'>, rule: string): string | undefined {
+  const title = HELP.get(rule)?.cause ?? titles.get(rule) ?? readRulePage(installation.policies, rule)?.title;
+  if (title !== undefined) titles.set(rule, title);
+  return title;
+}
+
+/** The cure of one of the engine's own findings. */
+export const ruleCure = (rule: string): string | undefined => HELP.get(rule)?.cure.replaceAll('`', '');

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+import { openReadingThread } from '../diff/index.ts';
+import type { Section, Site } from '../site/index.ts';
+import { decisionAnswer } from './api.ts';
+import { download } from './downloads.ts';
+import { listPage } from './list.ts';
+import { decisionPage } from './page.ts';
+import type { Explaining } from './view.ts';
+
+const FILE = import.meta.url.endsWith('.ts') ? './explain_worker.ts' : './explain_worker.js';
+
+const STYLE = `
+.decision-lines pre span { padding-left: 2.75rem; text-indent: -2rem; }
+.problem > .diff { grid-column: 1 / -1; margin-block: .375rem; } .steps .buttons { margin-top: .75rem; }
+.decision-list { padding-block: 1.5rem 2rem; border-top: 1px solid var(--hair); } .decision-list .mark { white-space: nowrap; }
+.decision-more { order: 1; flex-basis: 100%; } .decision-more summary { font-size: .875rem; color: var(--pen); }`;
+
+/** @param explaining finds the messages of findings; by default a thread does */
+export function decisionsSection(
+  site: Site,
+  explaining: Explaining = openReadingThread(new URL(FILE, import.meta.url)),
+): Section {
+  return {
+    style: STYLE,
+    routes: [
+      { method: 'GET', path: '/ui/decisions', handle: (visit) => listPage(site, visit) },
+      { method: 'GET', path: '/ui/decisions/:id', handle: (visit) => decisionPage(site, visit, explaining) },
+      { method: 'GET', path: '/ui/decisions/:id/:file', handle: (visit) => download(site, visit) },
+      { method: 'GET', path: '/v1/decisions/:id', handle: (visit) => decisionAnswer(site, visit) },
+    ],
+    close: () => explaining.close(),
+  };
+}

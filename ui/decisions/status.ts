@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says whether a decision lets its change through now. Deny is the start: only a verified record that nothing has taken back allows.
+import { restsOnRecord } from '../../engine/approved/behind.ts';
+import {
+  isAnyRevoked,
+  type Known,
+  recordRevoked,
+  revokedAmong,
+  setRejected,
+} from '../../engine/approved/revoked.ts';
+import { APPROVAL_RULE, REJECTED_RULE } from '../../engine/people/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { plural } from '../../pages/parts/index.ts';
+import { recordedApprovals } from '../people/index.ts';
+import type { ApprovalState, Site } from '../site/index.ts';
+import { isCaughtUp, type Proved, provedOf, proverFor, stillReading } from './lookup.ts';
+
+/** The reason for a status other than `allow`. */
+export type Cause =
+  | 'record.unverified'
+  | 'record.revoked'
+  | 'record.expired'
+  | 'record.audit'
+  | 'statement.revoked'
+  | 'statement.unverified'
+  | 'approval.rejected'
+  | 'approval.missing'
+  | 'check.needed'
+  | 'findings';
+
+export interface Status {
+  readonly status: 'allow' | 'deny' | 'pending';
+  /** Absent for an allow. */
+  readonly reason?: { readonly code: Cause; readonly message: string };
+  /** The record that the status rests on. For a decision that waited for approvals, this may be a later check of the same set. */
+  readonly by: Proved;
+  readonly approvals: ApprovalState;
+}
+
+/** The most later checks that are looked at. */
+const MOST_LATER = 20;
+
+/** Whether only missing approvals cause a denial. */
+function lacksOnlyApprovals({ verdict, findings, omittedFindings = [] }: DecisionPredicate): boolean {
+  const blocking = [...findings, ...omittedFindings].filter(
+    ({ result }) => result === 'fail' || result === 'error',
+  );
+  return verdict === 'deny' && blocking.length > 0 && blocking.every(({ rule }) => rule === APPROVAL_RULE);
+}
+
+/** @throws {UiError} UI_UNAVAILABLE if the index is incomplete, because a revocation could be among the unread records */
+export async function statusOf(site: Site, own: Proved): Promise<Status> {
+  const { decision, proof } = own;
+  const isOpen = proof.fault === undefined && decision.phase === 'check';
+  const waits = isOpen && lacksOnlyApprovals(decision);
+  if (isOpen && (waits || decision.verdict === 'allow') && !(await isCaughtUp(site))) throw stillReading();
+  const by = (waits ? await laterCheck(site, own) : undefined) ?? own;
+  const isRecorded =
+    by.proof.fault !== undefined || by.decision.phase !== 'check' || by.decision.verdict !== 'deny';
+  const approvals = isRecorded ? recordedApprovals(by.decision) : await site.people.approvalsOf(by.decision);
+  const reason = await reasonOf(site, by, approvals);
+  if (reason === undefined) return { status: 'allow', by, approvals };
+  const isPending = reason.code === APPROVAL_RULE || reason.code === 'check.needed';
+  return { status: isPending ? 'pending' : 'deny', reason, by, approvals };
+}
+
+/** The latest verified check of the same set, environment and application, if it is newer than this one. */
+export async function laterCheck(site: Site, { indexed, decision }: Proved): Promise<Proved | undefined> {
+  const { environment, application } = decision.scope;
+  if (environment === undefined) return undefined;
+  const filter = {
+    scope: [environment],
+    kind: 'decision',
+    phase: 'check',
+    set: decision.set.digest.sha256,
+  } as const;
+  const later = site.records
+    .list(filter, { limit: MOST_LATER })
+    .records.filter((one) => one.entry > indexed.entry && one.application === application);
+  for (const one of later) {
+    const proved = await provedOf(site, one, await proverFor(site));
+    if (proved !== undefined && proved.proof.fault === undefined) return proved;
+  }
+  return undefined;
+}
+
+async function reasonOf(site: Site, proved: Proved, approvals: ApprovalState): Promise<Status['reason']> {
+  const { decision, proof } = proved;
+  const { verdict, phase, startBy } = decision;
+  if (proof.fault !== undefined) return { code: 'record.unverified', message: proof.fault };
+  const waits = phase === 'check' && lacksOnlyApprovals(decision);
+  if (verdict !== 'allow' && !waits)
+    return {
+      code: 'findings',
+      message: verdict === 'error' ? 'the decision ended with an error' : 'rules deny it',
+    };
+  if (phase === 'audit')
+    return { code: 'record.audit', message: 'a scan of running objects allows no deployment' };
+  if (phase === 'admission') return undefined;
+  const takenBack = await takenBackOf(site, proved);
+  if (takenBack !== undefined) return takenBack;
+  if (waits) return waitingFor(approvals);
+  const isLate = startBy !== undefined && site.host.now().getTime() > Date.parse(startBy);
+  return isLate
+    ? { code: 'record.expired', message: `it had to be applied for the first time by ${startBy}` }
+    : undefined;
+}
+
+/** The same revocations and rejections that a protected environment obeys. */
+async function takenBackOf(site: Site, { indexed, decision }: Proved): Promise<Status['reason']> {
+  const { environment } = decision.scope;
+  const revoker = site.records
+    .list({ scope: 'all', previous: indexed.digest }, { limit: MOST_LATER })
+    .records.find(({ previous }) => previous?.relation === 'revokes');
+  if (revoker !== undefined)
+    return { code: 'record.revoked', message: 'its check failed afterwards, and took the allow back' };
+  if (environment === undefined) return undefined;
+  const { signed, standing } = await site.people.gathered(environment);
+  const known: Known = {
+    signed,
+    unverified: standing.unverified,
+    rejections: standing.approvals?.rejections ?? [],
+    undelivered: new Map(),
+  };
+  const [revoked, rejected] = [recordRevoked(decision, indexed.digest, known), setRejected(decision, known)];
+  if (revoked !== undefined) return { code: 'record.revoked', message: revoked.message };
+  if (rejected !== undefined) return { code: REJECTED_RULE, message: rejected.message };
+  const ids = restsOnRecord(decision);
+  const isLost =
+    isAnyRevoked(ids, known) ||
+    revokedAmong(
+      signed.filter(({ id }) => ids.has(id)),
+      known,
+    ).length > 0;
+  if (decision.verdict === 'allow' && isLost)
+    return { code: 'statement.revoked', message: 'an approval or an exception that it rests on was revoked' };
+  // The message of the fault is left out, because it may name files of other environments.
+  if (known.unverified.length > 0)
+    return {
+      code: 'statement.unverified',
+      message: 'a signed statement cannot be read or verified, and it may be a revocation',
+    };
+  return undefined;
+}
+
+function waitingFor({ state, roles }: ApprovalState): Status['reason'] {
+  if (state !== 'waiting')
+    return { code: 'check.needed', message: 'it has its approvals now, and a new check must count them' };
+  const needs = roles
+    .filter(({ given, count }) => given.length < count)
+    .map(({ role, given, count }) => `${plural(count - given.length, 'approval')} as ${role}`);
+  return { code: APPROVAL_RULE, message: `it needs ${needs.join(' and ') || 'approvals'}` };
+}

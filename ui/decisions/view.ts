@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Gathers everything that the page of a decision shows.
+import type { Gathered } from '../../engine/people/index.ts';
+import { isApprovalRule } from '../../engine/people/index.ts';
+import { type Explanation, unexplained } from '../../reports/explain/findings.ts';
+import { type ReadingThread, within } from '../diff/index.ts';
+import type { Change, Site, Visitor } from '../site/index.ts';
+import type { ExplainQuestion } from './explainer.ts';
+import type { Proved } from './lookup.ts';
+import { laterCheck, type Status, statusOf } from './status.ts';
+
+export type Explaining = ReadingThread<ExplainQuestion, Explanation>;
+
+export interface DecisionView extends Proved {
+  readonly site: Site;
+  readonly visitor: Visitor;
+  readonly status: Status;
+  /** A later check of the same set. */
+  readonly later: Proved | undefined;
+  /** The change of a check. */
+  readonly change: Change | undefined;
+  readonly gathered: Gathered | undefined;
+  readonly explanation: Explanation;
+  /** Set while the thread still looks for the messages. */
+  readonly isExplaining: boolean;
+}
+
+/** The page waits this long for messages. After that it is shown without them, and loads itself again. */
+const WAIT_MS = 1500;
+const NOTHING_TO_EXPLAIN: Explanation = { findings: [], objects: new Map(), titles: new Map() };
+
+export async function viewOf(
+  site: Site,
+  visitor: Visitor,
+  own: Proved,
+  explaining: Explaining,
+): Promise<DecisionView> {
+  const { decision, indexed } = own;
+  const { environment } = decision.scope;
+  const question = { state: site.place.state, toolchain: site.installation.toolchain, decision };
+  const explained = decision.findings.every(({ rule }) => isApprovalRule(rule))
+    ? Promise.resolve(NOTHING_TO_EXPLAIN)
+    : explaining.ask(indexed.digest, () => question);
+  const status = await statusOf(site, own);
+  const isCheck = decision.phase === 'check' && environment !== undefined;
+  const answer = await within(WAIT_MS, explained);
+  return {
+    ...own,
+    site,
+    visitor,
+    status,
+    later: status.by !== own ? status.by : isCheck ? await laterCheck(site, own) : undefined,
+    change: isCheck ? await site.changes.find(environment, decision.set.digest.sha256) : undefined,
+    gathered: environment === undefined ? undefined : await site.people.gathered(environment),
+    explanation:
+      typeof answer === 'object'
+        ? answer
+        : unexplained(answer ?? 'they are still being read, and this page loads itself again'),
+    isExplaining: answer === undefined,
+  };
+}

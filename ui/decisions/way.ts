@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+// The steps from a blocked change to an allowed one, in their order.
+import { isAmong } from '../../engine/context/people.ts';
+import { isWaivable } from '../../engine/people/index.ts';
+import { commandLine } from '../../pages/escape/shell.ts';
+import { commandPart, type Html, html, listed, type Part, plural, section } from '../../pages/parts/index.ts';
+import { fixSteps } from '../../pages/report/steps.ts';
+import { waitsFor } from '../people/index.ts';
+import { ADDRESSES } from '../site/index.ts';
+import { type Findings, mayWaive } from './findings.ts';
+import { ruleCure } from './rules.ts';
+import type { DecisionView } from './view.ts';
+
+const MOST_NAMES = 6;
+
+const step = (title: Part, text: Part, more?: Part): Html =>
+  html`\n<li><h3>${title}</h3><p>${text}</p>${more}</li>`;
+
+const anyOf = (names: readonly string[]): Part =>
+  listed(
+    names.length > MOST_NAMES
+      ? [...names.slice(0, MOST_NAMES - 1), plural(names.length - MOST_NAMES + 1, 'other')]
+      : names,
+    'or',
+  );
+
+/** Nothing for a decision that allows, and for one that a later check has settled. */
+export function waySection(view: DecisionView, findings: Findings): Part {
+  const steps = stepsOf(view, findings);
+  if (steps.length === 0) return undefined;
+  const sentence = steps.length === 1 ? 'One step is left.' : `${steps.length} steps, in this order.`;
+  return section('The way to yes', sentence, html`<ol class="steps">${steps}</ol>${exceptionsPart(view)}`);
+}
+
+function stepsOf(view: DecisionView, { found }: Findings): readonly Html[] {
+  const { decision, status, later } = view;
+  const code = status.reason?.code;
+  if (code === undefined || code === 'record.expired' || decision.phase === 'audit') return [];
+  const again = step('Check again', 'Run the job with countersign check again. Its new record decides.');
+  if (code === 'record.unverified')
+    return [
+      step(
+        'Find out who wrote this record',
+        html`If the key is one of yours, list it under <code>trust.keys</code> of the Project with the use <code>record</code>. This command checks the whole ledger:`,
+        commandPart('countersign records verify'),
+      ),
+    ];
+  if (code === 'statement.unverified') return [step('Have the statement restored', ruleCure(code)), again];
+  if (code === 'approval.rejected')
+    return [step('Change the objects', 'Or ask the person who rejected them to take it back.'), again];
+  if (code === 'check.needed') return [again];
+  if (code === 'approval.missing') return [approveStep(view, true), again];
+  if (code !== 'findings') return later === undefined ? [again] : [];
+  if (later?.decision.verdict === 'allow' || status.by.indexed.entry !== view.indexed.entry) return [];
+  const { steps, left } = fixSteps(found);
+  const cures = [
+    ...new Set(
+      decision.findings
+        .filter(({ rule }) => rule === 'approval.requester' || rule === 'approval.rejected')
+        .map(({ rule }) => rule),
+    ),
+  ];
+  return [
+    ...steps,
+    ...(left === 0
+      ? []
+      : [step(`Fix the other ${plural(left, 'finding')}`, 'They are listed below by object.')]),
+    ...cures.map((rule) =>
+      step(
+        rule === 'approval.requester' ? 'Prove who asks for the change' : 'Settle the rejection',
+        ruleCure(rule),
+      ),
+    ),
+    decision.phase === 'check'
+      ? again
+      : step('Send the request again', 'The webhook decides each request anew.'),
+    ...(status.approvals.state === 'waiting' ? [approveStep(view, false)] : []),
+  ];
+}
+
+/** @param isNext whether the objects are final, so that an approval given now will count */
+function approveStep({ decision, status, visitor }: DecisionView, isNext: boolean): Html {
+  const open = status.approvals.roles.filter(({ given, count }) => given.length < count);
+  const asks = open.map(({ role, given, count, able }) => {
+    const needed = count - given.length;
+    if (able.length < needed) return html`the role ${role}, in which too few people can approve`;
+    return needed === 1
+      ? html`${anyOf(able)} as ${role}`
+      : html`${needed} of ${listed(able.slice(0, MOST_NAMES))}${able.length > MOST_NAMES ? ' or others' : ''} as ${role}`;
+  });
+  const title = html`Get the approval of ${listed(asks)}`;
+  if (!isNext)
+    return step(
+      title,
+      'An approval covers exactly the checked objects, and lifts no failure. So ask after the fixes, and then check once more.',
+    );
+  const { environment = '' } = decision.scope;
+  const address = ADDRESSES.approval(environment, decision.set.digest.sha256);
+  const isYours = waitsFor(status, visitor);
+  const link = html`<p class="buttons"><a class="button${isYours ? ' primary' : ''}" href="${address}">${isYours ? 'Review and approve' : 'Open the approval page'}</a></p>`;
+  const command = commandLine([
+    'countersign',
+    'approve',
+    'MANIFESTS',
+    '--env',
+    environment,
+    '--role',
+    open[0]?.role ?? 'ROLE',
+    '--key',
+    'KEY',
+  ]);
+  return step(
+    title,
+    html`Send them the link to the approval page, or this command: <code>${command.replaceAll(' \\\n ', '')}</code>`,
+    link,
+  );
+}
+
+/** The people who can let a failure through. */
+function exceptionsPart(view: DecisionView): Part {
+  const { site, decision, status } = view;
+  const project = site.found()?.project;
+  if (status.reason?.code !== 'findings' || decision.verdict !== 'deny' || project === undefined)
+    return undefined;
+  const namesOf = (from: readonly string[] = []): readonly string[] =>
+    (project.people ?? []).filter((person) => isAmong(person, from)).map(({ name }) => name);
+  const isWaivableNow =
+    mayWaive(view) && decision.findings.some(({ rule, result }) => result === 'fail' && isWaivable(rule));
+  const waivers = isWaivableNow ? namesOf(project.waivers?.from) : [];
+  const glass = namesOf(
+    project.environments.find(({ name }) => name === decision.scope.environment)?.breakGlass?.from,
+  );
+  if (waivers.length + glass.length === 0) return undefined;
+  return html`<p class="note">${waivers.length === 0 ? undefined : html`If a failure has to stay for now, ask for a waiver beside the finding. It needs the approval of ${anyOf(waivers)}. `}${
+    glass.length === 0
+      ? undefined
+      : html`In an emergency, ${anyOf(glass)} can use <code>countersign break-glass</code>.`
+  }</p>`;
+}
