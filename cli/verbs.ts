@@ -29,6 +29,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'explain a rule, or why a change was denied',
     load: async () => (await import('./explain/explain.ts')).explain,
   },
+  demo: {
+    task: 'start',
+    summary: 'open a filled example in your browser',
+    load: async () => (await import('./demo/index.ts')).demoOf(VERBS),
+  },
   render: {
     task: 'clusters',
     summary: 'print what a chart or overlay renders to',

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `npm run demo` shows the main features on real input, from a denied manifest to verified records. It writes only to a temporary folder,
-// which it removes, and listens only on a free loopback port.
+// which it removes, and listens only on a free loopback port. `npm run demo -- --ui` runs `countersign demo` instead.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -10,6 +10,13 @@ import { openLedger } from '../attest/index.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');
 const LAUNCHER = join(ROOT, 'cli/launcher.cjs');
+if (process.argv.includes('--ui')) {
+  const words = process.argv.slice(2).filter((word) => word !== '--ui');
+  const child = spawn(process.execPath, [LAUNCHER, 'demo', ...words], { stdio: 'inherit' });
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
+  process.exit(await new Promise<number>((ended) => child.on('exit', (code) => ended(code ?? 70))));
+}
+
 const folder = mkdtempSync(join(tmpdir(), 'countersign-demo-'));
 const state = join(folder, 'project', '.countersign');
 let failures = 0;

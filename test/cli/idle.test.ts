@@ -273,6 +273,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report vsa': 'trust project env cluster key state ledger out',
   'verify change': 'project env cluster at approvals no-policies format',
   wait: 'env project cluster timeout grace format server trust flux argo-cd',
+  demo: 'keep projects no-open',
   adopt: 'env project out namespaces without kubeconfig context cluster',
   'verify report': 'trust unsigned',
   'verify delivery': 'trust project env at format',

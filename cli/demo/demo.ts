@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+import { generateKeyPair } from '../../attest/index.ts';
+import { codeOf } from '../../project/cause.ts';
+import { findInstallation } from '../../project/installation.ts';
+import type { Args, Verb } from '../args.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { withProgress } from '../output/progress.ts';
+import { pagesOf, startPages } from '../serve/ui.ts';
+import { openBrowser } from './browser.ts';
+import {
+  buildExample,
+  type Example,
+  insideOf,
+  OWN_PROJECTS,
+  openExample,
+  type Verbs,
+} from './example/index.ts';
+import { type DemoFolder, openFolder } from './folder.ts';
+import { deliverWhenApproved } from './follow.ts';
+import { type ExampleLogin, openExampleLogin } from './login/provider.ts';
+import { DELIVERED, welcome } from './words.ts';
+
+const MOST_PROJECTS = 1_000;
+
+/** The verb receives the table of all verbs, because the people of the example use them. */
+export const demoOf = (verbs: Verbs): Verb => ({
+  name: 'demo',
+  summary:
+    'Opens a filled example in your browser: three environments, two weeks of changes, and one that waits for your approval.',
+  positionals: '',
+  details: [
+    'The example is built in a temporary folder with new keys, and is served only to this machine until you press Ctrl-C.',
+    'The demo needs no network, and never uses your Project, your ledger or your cluster.',
+  ].join('\n'),
+  flags: {
+    keep: {
+      value: 'DIR',
+      help: 'build the example in this new folder and keep it, or open the example that it holds',
+    },
+    projects: {
+      value: 'N',
+      help: `number of projects in the example (default ${OWN_PROJECTS}, at most ${MOST_PROJECTS})`,
+    },
+    'no-open': { help: 'only print the address, and open no browser' },
+  },
+  run: (args, io) => run(args, io, verbs),
+});
+
+function projectsOf(args: Args): number {
+  const text = args.text('projects') ?? String(OWN_PROJECTS);
+  if (/^\d{1,4}$/.test(text) && Number(text) >= OWN_PROJECTS && Number(text) <= MOST_PROJECTS)
+    return Number(text);
+  throw new UsageError(
+    `--projects ${JSON.stringify(text)} must be a number from ${OWN_PROJECTS} to ${MOST_PROJECTS}`,
+    'for example 200',
+  );
+}
+
+/** @throws {UsageError} if the port of a kept example is taken */
+async function loginFor({ login }: DemoFolder, privateKeyPem: string, io: Io): Promise<ExampleLogin> {
+  try {
+    return await openExampleLogin(privateKeyPem, io.now, login?.port);
+  } catch (error) {
+    if (login === undefined || codeOf(error) !== 'EADDRINUSE') throw error;
+    throw new UsageError(
+      `the login of this example needs port ${login.port}, which is in use`,
+      'end the demo that still serves this folder, or name a new folder with --keep',
+    );
+  }
+}
+
+async function run(args: Args, io: Io, verbs: Verbs): Promise<ExitCode> {
+  const [extra] = args.positionals;
+  if (extra !== undefined)
+    throw new UsageError(`unexpected argument ${JSON.stringify(extra)}`, 'see countersign demo --help');
+  const projects = projectsOf(args);
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  io.onStop(() => stopping.abort());
+  const folder = openFolder(args.text('keep'));
+  let login: ExampleLogin | undefined;
+  let example: Example | undefined;
+  try {
+    if (folder.login !== undefined && args.has('projects'))
+      throw new UsageError(
+        '--projects has no effect on an example that exists',
+        'leave it out, or name a new folder with --keep',
+      );
+    const privateKeyPem = folder.login?.privateKeyPem ?? generateKeyPair().privateKeyPem;
+    login = await loginFor(folder, privateKeyPem, io);
+    const settings = { folder: folder.path, login, verbs, projects, signal };
+    io.err(
+      `note: ${folder.login === undefined ? 'building' : 'opening'} the example, which takes a few seconds\n`,
+    );
+    example = await withProgress(io, 'preparing the example', (onProgress) =>
+      folder.login === undefined
+        ? buildExample({ ...settings, onProgress }, io)
+        : openExample(folder.path, insideOf(folder.path, io)),
+    );
+    folder.finish({ port: login.port, privateKeyPem });
+    await show(example, { folder: folder.path, args, signal }, io);
+  } catch (error) {
+    if (!signal.aborted || error !== signal.reason) throw error;
+  } finally {
+    await Promise.all([example?.server.close(), login?.close()]).finally(folder.cleanUp);
+  }
+  return 0;
+}
+
+interface Showing {
+  readonly folder: string;
+  readonly args: Args;
+  readonly signal: AbortSignal;
+}
+
+/** Serves the pages until the signal is given. */
+async function show(example: Example, { folder, args, signal }: Showing, io: Io): Promise<void> {
+  signal.throwIfAborted();
+  const stopped = new Promise((resolve) => signal.addEventListener('abort', resolve));
+  const { found, place, server } = example;
+  const pages = await pagesOf(example.args, found);
+  if (pages === undefined) throw new Error('the server of the example has no pages');
+  const settings = { ...pages, found, place, inside: server.inside, installation: findInstallation() };
+  const ui = await startPages(example.args, settings, insideOf(folder, io));
+  try {
+    io.out(welcome(folder, { lines: ui.lines, isKept: args.has('keep') }));
+    if (io.outIsTerminal && !args.has('no-open')) openBrowser(ui.oneTimeAddress ?? `${ui.url}/ui`, io);
+    if (await deliverWhenApproved(folder, example, signal)) io.out(DELIVERED);
+    await stopped;
+  } finally {
+    await ui.close();
+  }
+}

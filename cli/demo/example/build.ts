@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// Builds the example: writes its Project, starts a server whose clock is two weeks behind, and plays the story up to now.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseVerb, type VerbEntry } from '../../args.ts';
+import type { Io } from '../../io.ts';
+import type { OnProgress } from '../../output/progress.ts';
+import { openGitLab } from './gitlab.ts';
+import { manifestOf } from './manifests.ts';
+import { type Example, insideOf, openExample } from './open.ts';
+import { type LoginProvider, writeProject } from './project.ts';
+import { OWN_PROJECTS, routineOf } from './routine.ts';
+import { openStage, type StageParts } from './stage.ts';
+import { STORY, WAITING } from './story.ts';
+
+export type Verbs = Readonly<Record<string, VerbEntry>>;
+
+export interface ExampleSettings {
+  /** An empty folder. */
+  readonly folder: string;
+  readonly login: LoginProvider;
+  readonly verbs: Verbs;
+  /** The number of projects in the company. */
+  readonly projects?: number;
+  readonly onProgress?: OnProgress | undefined;
+  /** Ends the building after the current scene, with an error. */
+  readonly signal?: AbortSignal;
+}
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const DAY_MS = 24 * HOUR_MS;
+const EXEMPT_DAYS = 45;
+
+/** The manifest of the waiting change, relative to the example's folder. */
+export const WAITING_FILE = 'deploy/production.yaml';
+
+const runnerOf =
+  (verbs: Verbs, io: Io): StageParts['run'] =>
+  async (name, words) => {
+    const verb = await verbs[name]?.load();
+    let said = '';
+    const keep = (text: string): void => {
+      said += text;
+    };
+    const exit = await verb?.run(parseVerb(verb, words), { ...io, out: keep, outOrThrow: keep, err: keep });
+    if (exit !== 0) throw new Error(`the example's "${name}" ended with exit code ${exit}: ${said}`);
+  };
+
+/**
+ * Fills the folder, and returns the server, whose clock is right from then on. Every record and statement is made and signed by the same
+ * code as in production.
+ */
+export async function buildExample(settings: ExampleSettings, outside: Io): Promise<Example> {
+  const { folder, login, verbs, projects = OWN_PROJECTS, onProgress, signal } = settings;
+  const scenes = [...STORY, ...routineOf(projects)].sort((a, b) => b.hoursAgo - a.hoursAgo);
+  let behindMs = 14 * DAY_MS;
+  const now = (): Date => new Date(outside.now().getTime() - behindMs);
+  const pass = (minutes: number): void => {
+    behindMs -= minutes * MINUTE_MS;
+  };
+  const io = { ...insideOf(folder, outside), now };
+  const exemptUntil = new Date(outside.now().getTime() + EXEMPT_DAYS * DAY_MS).toISOString().slice(0, 10);
+  const gitlab = await openGitLab();
+  let example: Example | undefined;
+  try {
+    await writeProject(folder, { login, forgeApi: gitlab.api, exemptUntil }, io);
+    mkdirSync(join(folder, 'deploy'));
+    writeFileSync(join(folder, WAITING_FILE), manifestOf(WAITING, 'production'));
+    example = await openExample(folder, io);
+    const { pipeline, server } = example;
+    const stage = openStage({
+      folder,
+      pipeline,
+      gitlab,
+      now,
+      pass,
+      run: runnerOf(verbs, io),
+      catchUp: server.catchUp,
+    });
+    for (const [index, { hoursAgo, play }] of scenes.entries()) {
+      signal?.throwIfAborted();
+      behindMs = Math.min(behindMs, Math.round(hoursAgo * HOUR_MS));
+      await play(stage);
+      onProgress?.(index + 1, scenes.length);
+    }
+    behindMs = 0;
+    await server.catchUp();
+    return example;
+  } catch (error) {
+    await example?.server.close();
+    throw error;
+  } finally {
+    await gitlab.close();
+  }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// Plays the pipeline of the waiting change, so that a visitor sees the effect of their signature.
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Example, recordFile, WAITING } from './example/index.ts';
+
+/** Long enough for the visitor to see their approval on the page, before the change moves on. */
+const PAUSE_MS = 2_000;
+
+/**
+ * Checks the waiting change again after each new statement, and applies it once it is allowed.
+ * @returns true when the change is applied, false when the signal is given first
+ */
+export async function deliverWhenApproved(
+  folder: string,
+  { server, pipeline }: Example,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const statements = (): string => readdirSync(join(folder, 'signed')).join();
+  const pause = (): Promise<boolean> => sleep(PAUSE_MS, true, { signal }).catch(() => false);
+  let known = statements();
+  while (await pause()) {
+    if (statements() === known) continue;
+    known = statements();
+    if (!(await pause())) break;
+    await server.catchUp();
+    const { isAllowed, record } = await pipeline.check(WAITING, 'production');
+    if (!isAllowed) continue;
+    writeFileSync(join(folder, recordFile(WAITING)), record);
+    await server.catchUp();
+    if ((await pipeline.apply(WAITING, 'production')) === undefined) return true;
+  }
+  return false;
+}

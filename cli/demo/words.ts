@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// The text that the demo prints.
+import { oneLine } from '../../pages/escape/log.ts';
+import { commandLine } from '../../pages/escape/shell.ts';
+import { RELEASED, type Release, recordFile, WAITING } from './example/index.ts';
+
+const verifying = (release: Release): string =>
+  `countersign verify record ${recordFile(release)} --env production --trust .countersign/trust.json --project countersign.yaml --approvals signed`;
+
+/** Says where the pages are, and what to try. */
+export const welcome = (
+  folder: string,
+  { lines, isKept }: { readonly lines: string; readonly isKept: boolean },
+): string =>
+  `${lines}
+The example is a made-up shop with three environments and two weeks of changes. checkout ${WAITING.version} waits for its second approval.
+The one-time address only views. To approve, choose "Log in" on any page, and then bob.
+
+Try these commands in another terminal:
+    ${oneLine(commandLine(['cd', folder]))}
+    countersign status
+    countersign records verify
+    ${verifying(RELEASED)}
+
+Ctrl-C ends the demo${isKept ? '. The same command opens this example again' : ' and removes its folder'}.
+`;
+
+export const DELIVERED = `
+checkout ${WAITING.version} has both approvals. The example's pipeline has checked and applied it. Verify the record and its approvals offline:
+    ${verifying(WAITING)}
+`;
