@@ -11,7 +11,7 @@ const [, , ...rows] = readFileSync(join(import.meta.dirname, 'attacks.md'), 'utf
 it('every published attack on signatures has a test, which is there under its name', () => {
   const numbers = rows.flatMap(([, number = '']) => (number === '' ? [] : [number]));
   const upTo32 = Array.from({ length: 32 }, (_, index) => String(index + 1));
-  expect(numbers).toEqual([...upTo32, '37', '41', '42', '43', '50', '64', '66', '67', ...'ABCDEF']);
+  expect(numbers).toEqual([...upTo32, '37', '41', '42', '43', '50', '64', '66', '67', ...'ABCDEFGHIJKLMNO']);
   const missing = rows.flatMap(([, , , test = '']) => {
     const [, file = '', title = ''] = /^`([^`]+)`: (.+)$/.exec(test) ?? [];
     const isThere = title !== '' && readFileSync(join(import.meta.dirname, file), 'utf8').includes(title);

@@ -54,15 +54,13 @@ export function openClient(site: string): Client {
     follow: async (first, stop) => {
       let answer = first;
       for (let hops = 0; hops < 20; hops++) {
-        const { headers, text, url } = answer;
+        const { headers, url } = answer;
         const to = headers.get('location') ?? /^0; url=(.*)/.exec(headers.get('refresh') ?? '')?.[1];
         if (to !== undefined && stop?.test(to)) return { ...answer, url: new URL(to, url).href };
+        const form = providerForm(answer, client.account);
         if (to !== undefined) answer = await client.send(new URL(to, url).href);
-        else if (url.includes('/interaction/') && text.includes('name="login"'))
-          answer = await client.send(url, {
-            method: 'POST',
-            body: new URLSearchParams({ login: client.account }),
-          });
+        else if (form !== undefined)
+          answer = await client.send(form.action, { method: 'POST', body: form.body });
         else return answer;
       }
       throw new Error(`the redirects from ${first.url} do not end`);
@@ -79,4 +77,13 @@ export function openClient(site: string): Client {
     },
   };
   return client;
+}
+
+/** The provider's form for the account, or the form by which it ends the session of another account. */
+function providerForm({ url, text }: Answer, login: string) {
+  if (url.includes('/interaction/') && text.includes('name="login"'))
+    return { action: url, body: new URLSearchParams({ login }) };
+  const [, action, xsrf = ''] =
+    /action="([^"]+\/session\/end\/confirm)".*?name="xsrf" value="([^"]+)"/s.exec(text) ?? [];
+  return action === undefined ? undefined : { action, body: new URLSearchParams({ xsrf, logout: 'yes' }) };
 }

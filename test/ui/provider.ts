@@ -3,7 +3,12 @@
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
-import Provider, { type Configuration, type KoaContextWithOIDC } from 'oidc-provider';
+import Provider, {
+  type AdapterFactory,
+  type AdapterPayload,
+  type Configuration,
+  type KoaContextWithOIDC,
+} from 'oidc-provider';
 
 /** A Project accepts only https issuers, so the provider is found by `login.discovery`. Nothing connects to this name. */
 export const ISSUER = 'https://login.example.test';
@@ -85,6 +90,7 @@ function configurationOf(
         ...(secret && { client_secret: secret.value }),
       },
     ],
+    adapter: storage(),
     clientAuthMethods: [method],
     jwks: { keys: [key.secret] },
     cookies: { keys: [randomUUID()] },
@@ -98,6 +104,22 @@ function configurationOf(
     },
     findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ ...accounts[sub], sub }) }),
     loadExistingGrant: grantOf,
+  };
+}
+
+/** The library's own storage is shared by all providers of a process, and warns at each start. */
+function storage(): AdapterFactory {
+  return () => {
+    const kept = new Map<string, AdapterPayload>();
+    return {
+      upsert: async (id, payload) => void kept.set(id, payload),
+      find: async (id) => kept.get(id),
+      findByUid: async (uid) => [...kept.values()].find((one) => one.uid === uid),
+      findByUserCode: async () => undefined,
+      consume: async (id) => void kept.set(id, { ...kept.get(id), consumed: Date.now() / 1000 }),
+      destroy: async (id) => void kept.delete(id),
+      revokeByGrantId: async () => undefined,
+    };
   };
 }
 
