@@ -54,8 +54,8 @@ export function openLogin(
       if (!next)
         throw new UiError(
           'UI_LOGIN',
-          'the login took longer than 15 minutes, or did not begin in this browser',
-          'log in again, with cookies allowed; several replicas must share one --ui-secret-file',
+          'this login has expired, or began in another browser',
+          'log in again; if this repeats, allow cookies, or have the operator give all replicas the same --ui-secret-file',
         );
       const { issuer, subject, claims } = (await provider.finish(tripOf(state), query)).token;
       return { identity: { issuer, subject, claims: clusterClaims(rule(), claims) }, next };

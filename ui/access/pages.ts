@@ -30,12 +30,12 @@ export interface Ways {
 
 /** A link and not a form, because `form-action` would stop the redirect to the provider. */
 export const loginButton = (next?: string): Html =>
-  html`<p class="buttons"><a class="button primary" href="${withQuery(ACCESS_PATHS.login, { next: next && returnPath(next) })}">Log in</a><a class="button" href="${withQuery(ACCESS_PATHS.login, { next: next && returnPath(next), other: 'account' })}">Use another account</a></p>`;
+  html`<div><p class="buttons"><a class="button primary" href="${withQuery(ACCESS_PATHS.login, { next: next && returnPath(next) })}">Log in</a><a class="button" href="${withQuery(ACCESS_PATHS.login, { next: next && returnPath(next), other: 'account' })}">Use another account</a></p></div>`;
 
 function oneTimePart({ oneTime }: Ways): Part {
   if (oneTime === 'none') return undefined;
   return section(
-    'Or view from this machine',
+    'View from this machine',
     'The one-time address shows every environment, but it cannot approve.',
     html`<div class="stack"><p>Open the address that <code>countersign serve</code> printed after <code>open once</code>. It works once, within an hour.</p>${
       oneTime === 'printed'
@@ -53,7 +53,7 @@ export function loginRequired(ways: Ways, next: string, why?: { title: string; l
       ? 'This server has no login, and the one-time address does not work through a proxy. Set login in the Project.'
       : 'This server has no login provider. To let other people in, set login in the Project.';
   const { title, lead } = why ?? {
-    title: hasLogin ? 'Log in to continue' : 'Open the one-time address',
+    title: hasLogin ? 'Log in to continue' : 'Open the printed address',
     lead: hasLogin ? "Use your organisation's account to see deployments and to approve them." : without,
   };
   return new PageRefusal(
@@ -69,7 +69,7 @@ export function loginRequired(ways: Ways, next: string, why?: { title: string; l
 
 /** The refusal of a login that the Project gives no role. It shows the lines to add. */
 export function roleRequired(identity: Identity, person: string | undefined, formToken: string): PageRefusal {
-  const name = person ?? 'YOUR-NAME';
+  const name = person ?? 'your-name';
   const people = `people:
   - name: ${name}
     identities:
@@ -103,6 +103,6 @@ export const leavingPage = (address: string): Answer => ({
   main: headline({
     title: 'Sign with your login',
     lead: 'Your provider now confirms who you are. Nothing is signed until you are back here.',
-    below: html`<p class="buttons"><a class="button primary" href="${address}">Continue to your provider</a><a class="button" href="${ADDRESSES.approvals()}">Cancel</a></p>`,
+    below: html`<div><p class="buttons"><a class="button primary" href="${address}">Continue to your provider</a><a class="button" href="${ADDRESSES.approvals()}">Cancel</a></p></div>`,
   }),
 });

@@ -85,8 +85,8 @@ export function openSigning(
 const unknown = (): UiError =>
   new UiError(
     'UI_CONFLICT',
-    'this signature is already finished, has expired, or began in another session or on another replica',
-    'open the approvals to see whether it counts, and sign again if it is missing',
+    'this signature is no longer open',
+    'it is finished, has expired, or began in another session or on another replica: open the approvals, and sign again if it is missing',
   );
 
 /** Refuses a signature that `check` would not accept, because its signer would believe that it counts. */

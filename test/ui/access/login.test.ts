@@ -97,7 +97,7 @@ describe('a login', () => {
 
   it('works only in the browser that began it, once, and for 15 minutes', async () => {
     const back = await atProvider(await client.send('/ui/login'), 'alice');
-    const stale = '401 The login took longer than 15 minutes, or did not begin in this browser';
+    const stale = '401 This login has expired, or began in another browser';
     const other = openClient(served.url);
     expect(headingOf(await other.get(back))).toBe(stale);
     await other.send('/ui/login');
@@ -225,7 +225,7 @@ describe('a signature', () => {
   });
   const begin = () =>
     client.send('/ui/sign', { method: 'POST', body: new URLSearchParams({ 'form-token': token }) });
-  const UNKNOWN = /^409 This signature is already finished, has expired, or began in another session/;
+  const UNKNOWN = /^409 This signature is no longer open$/;
 
   it('verifies offline, and its token is no token of a job', async () => {
     const { file, name } = JSON.parse((await client.post('/ui/sign')).text);

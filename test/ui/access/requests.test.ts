@@ -33,7 +33,7 @@ const json = async (address: string, headers = {}) => JSON.parse((await client.g
 
 describe('the one-time address', () => {
   it('lets one browser view everything, and no second one', async () => {
-    expect(headingOf(await client.get('/ui'))).toBe('401 Open the one-time address');
+    expect(headingOf(await client.get('/ui'))).toBe('401 Open the printed address');
     expect((await client.send(oneTime, { method: 'HEAD' })).status).toBe(401);
     expect(headingOf(await client.get(oneTime))).toBe(HELLO);
     expect(headingOf(await client.get(oneTime))).toBe(HELLO);
