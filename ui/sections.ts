@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The sections of the site. A new subject is a new row.
+
+import { approvalsSection } from './approvals/index.ts';
 import { decisionsSection } from './decisions/index.ts';
 import { liveSection } from './live/index.ts';
 import type { Section, Site } from './site/index.ts';
@@ -7,6 +9,7 @@ import type { Section, Site } from './site/index.ts';
 // biome-ignore format: one row for each section
 const SECTIONS: readonly ((site: Site) => Section)[] = [
   liveSection,
+  approvalsSection,
   decisionsSection,
 ];
 

@@ -9,6 +9,7 @@ import { failureEvent } from '../../webhook/log.ts';
 import { stateOf } from '../../webhook/policies/unchanged.ts';
 import type { People, Sources } from '../site/index.ts';
 import { allFiles, type Files, publishedFiles } from './files.ts';
+import { openOrigins } from './origin.ts';
 import { approvalState, recordedApprovals } from './state.ts';
 
 /** The files at one time, and the environments that were gathered from them so far. */
@@ -37,6 +38,7 @@ const POLL_MS = 2 * 60_000;
 
 export function openPeople(sources: Sources): People {
   const { host, updates } = sources;
+  const originOf = openOrigins(sources.place.state);
   let last: Reading | undefined;
   let looking: Promise<Reading | undefined> = Promise.resolve(undefined);
   let lookAgainAt = 0;
@@ -93,7 +95,12 @@ export function openPeople(sources: Sources): People {
       const environment = reading?.found.project.environments.find((one) => one.name === name);
       if (reading === undefined || environment === undefined) return recordedApprovals(decision);
       const gathered = gatheredIn(reading, environment.name);
-      return approvalState(decision, { project: reading.found.project, gathered, now: host.now() });
+      return approvalState(decision, {
+        project: reading.found.project,
+        gathered,
+        asked: originOf(decision),
+        now: host.now(),
+      });
     },
     files: async () => (await current())?.files ?? [],
     refresh: async (file) => {

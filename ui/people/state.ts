@@ -18,18 +18,6 @@ import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import type { ApprovalState, GivenApproval, RoleState } from '../site/index.ts';
 
-/** The requester of a record, and the authors that the record names. A record names an author only if that author has approved. */
-export function originOf({ requester, approvalRule }: DecisionPredicate): ChangeOrigin {
-  const authors = (approvalRule?.excluded ?? [])
-    .filter(({ why }) => why === 'author')
-    .map(({ person }) => person);
-  // Counting uses only the name of the requester.
-  return {
-    authors,
-    ...(requester && { requester: { id: requester.id, trust: requester.trust, how: 'flag' } }),
-  };
-}
-
 const VIA = {
   'merge-request': 'GitLab merge request',
   deployment: 'GitLab deployment',
@@ -65,6 +53,7 @@ export function recordedApprovals({ approvalRule, findings }: DecisionPredicate)
 interface StateFrame {
   readonly project: Project;
   readonly gathered: Gathered;
+  readonly asked: ChangeOrigin;
   readonly now: Date;
 }
 
@@ -74,7 +63,7 @@ const bySet = new WeakMap<ApprovalDuty, ReadonlyMap<string, readonly Approval[]>
 
 export function approvalState(
   decision: DecisionPredicate,
-  { project, gathered, now }: StateFrame,
+  { project, gathered, asked, now }: StateFrame,
 ): ApprovalState {
   const { approvals: duty, unverified } = gathered.standing;
   if (duty === undefined) return { state: 'unneeded', roles: [], rejections: [] };
@@ -83,7 +72,7 @@ export function approvalState(
   trusts.set(project, trust);
   bySet.set(duty, sets);
   const [environment, setDigest] = [decision.scope.environment ?? '', decision.set.digest.sha256];
-  const [given, asked] = [sets.get(setDigest) ?? [], originOf(decision)];
+  const given = sets.get(setDigest) ?? [];
   const { got } = countApprovals({ ...duty, given }, { environment, setDigest, time: now, asked });
   const authors = [...asked.authors, ...given.flatMap(({ imported }) => imported?.authorNames ?? [])];
   const counted = given.filter(({ id, person }) =>

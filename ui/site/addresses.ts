@@ -48,6 +48,9 @@ export const ADDRESSES = {
     `/ui/approvals/${encoded(environment)}/changes/${encoded(set)}`,
   /** The page of a waiver, on which it is also approved. */
   waiver: (environment: string, id: string) => `/ui/approvals/${encoded(environment)}/waivers/${encoded(id)}`,
+  /** The page of a signed statement. Two people can sign the same words, so the address names the signer. */
+  statement: (environment: string, id: string, person: string) =>
+    `/ui/approvals/${encoded(environment)}/statements/${encoded(id)}/${encoded(person)}`,
   /** The form to ask for a waiver of one finding. */
   newWaiver: (
     environment: string,

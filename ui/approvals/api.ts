@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// GET /v1/approvals, as JSON or CSV.
+import { type Column, tableOf } from '../../pages/parts/index.ts';
+import {
+  choiceIn,
+  narrowed,
+  numberIn,
+  type Reply,
+  type Site,
+  textIn,
+  UiError,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { completed, cursorOf, type Entry, entriesOf, newestFirst, waitingEntries } from './entries.ts';
+
+/** One page of entries, the newest first. @throws {UiError} UI_REQUEST for a malformed cursor */
+export async function pageOf(
+  site: Site,
+  entries: readonly Entry[],
+  { limit, before }: { readonly limit: number; readonly before: string | undefined },
+): Promise<{ readonly entries: readonly Entry[]; readonly next?: string }> {
+  if (before !== undefined && !/^\d{17}-[0-9a-f]{32}$/.test(before))
+    throw new UiError(
+      'UI_REQUEST',
+      'the parameter "before" must be the value of "next" of an earlier page',
+      'leave it out to get the first page',
+    );
+  const older = newestFirst(entries.filter((entry) => before === undefined || cursorOf(entry) < before));
+  const shown: Entry[] = [];
+  for (const entry of older.slice(0, limit)) shown.push(await completed(site, entry));
+  const last = shown.at(-1);
+  return { entries: shown, ...(last && older.length > limit && { next: cursorOf(last) }) };
+}
+
+const NAMES = [
+  ...([
+    'time',
+    'state',
+    'kind',
+    'environment',
+    'name',
+    'subject',
+    'requester',
+    'role',
+    'missing',
+    'able',
+  ] as const),
+  ...(['person', 'how', 'source', 'comment', 'expires', 'counts', 'why', 'statement'] as const),
+];
+
+const COLUMNS = NAMES.map(
+  (name): Column<Entry> => ({
+    name,
+    cell: (entry) => (name === 'able' ? entry.able?.join(', ') : entry[name]?.toString()),
+  }),
+);
+
+export async function approvalsApi(site: Site, { visitor, query, wantsCsv }: Visit): Promise<Reply> {
+  const state = choiceIn(query, 'state', ['waiting', 'answered', 'approved', 'rejected', 'revoked']);
+  const kind = choiceIn(query, 'kind', ['change', 'waiver']);
+  const [subject, person] = [textIn(query, 'subject')?.replace(/^sha256:/, ''), textIn(query, 'person')];
+  const paging = {
+    limit: numberIn(query, 'limit', { least: 1, most: 500 }) ?? 50,
+    before: textIn(query, 'before'),
+  };
+  const all = await entriesOf(site, narrowed(visitor.scope, textIn(query, 'environment')));
+  const [trouble] = all.troubles;
+  // A program would take a short list for a complete one.
+  if (trouble !== undefined)
+    throw new UiError(
+      'UI_UNAVAILABLE',
+      `the list would be incomplete: ${trouble}`,
+      'try again later, or ask an administrator',
+    );
+  const wanted = [...waitingEntries(all), ...all.answers].filter(
+    (entry) =>
+      (state === 'answered' ? entry.state !== 'waiting' : (state ?? entry.state) === entry.state) &&
+      (kind ?? entry.kind) === entry.kind &&
+      (subject ?? entry.subject) === entry.subject &&
+      (person === undefined || person === entry.person || entry.able?.includes(person)),
+  );
+  const { entries: approvals, next } = await pageOf(site, wanted, paging);
+  if (!wantsCsv) return { kind: 'json', value: { approvals, ...(next !== undefined && { next }) } };
+  const address = withQuery('/v1/approvals', { ...Object.fromEntries(query), before: next });
+  return {
+    kind: 'csv',
+    name: 'approvals.csv',
+    table: tableOf('Approvals', COLUMNS, approvals),
+    ...(next !== undefined && { next: address }),
+  };
+}

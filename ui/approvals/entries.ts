@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+// The requests that wait for a signature, and the answers that people have signed, as one list for the pages and for programs.
+import { hash } from 'node:crypto';
+import { exclusionsOf, type Gathered, revocationsOf, type Signed, WORDS } from '../../engine/people/index.ts';
+import { forgeText, type WaiverRequest } from '../people/index.ts';
+import { ADDRESSES, type Change, type Scope, type Site, sees } from '../site/index.ts';
+import { requestsIn } from './subjects.ts';
+
+/** An open place for signatures, or one signed answer. `openapi.yaml` describes the members. */
+export interface Entry {
+  readonly id: string;
+  readonly state: 'waiting' | 'approved' | 'rejected' | 'revoked';
+  readonly kind: 'change' | 'waiver';
+  readonly environment: string;
+  readonly subject: string;
+  readonly name: string;
+  readonly time: string;
+  readonly role: string;
+  readonly href: string;
+  readonly requester?: string | undefined;
+  readonly missing?: number;
+  readonly able?: readonly string[];
+  readonly person?: string;
+  readonly how?: Signed['how'];
+  readonly source?: string | undefined;
+  readonly statement?: string;
+  readonly comment?: string | undefined;
+  readonly expires?: string;
+  readonly counts?: boolean;
+  readonly why?: string | undefined;
+}
+
+export interface Entries {
+  readonly changes: readonly Change[];
+  readonly requests: readonly WaiverRequest[];
+  /** The signed answers, without the name and requester of their change. `completed` adds these. */
+  readonly answers: readonly Entry[];
+  /** Why something may be missing. */
+  readonly troubles: readonly string[];
+}
+
+/** The changes and waivers that wait, the oldest first, and all answers. */
+export async function entriesOf(site: Site, scope: Scope): Promise<Entries> {
+  const names = (site.found()?.project.environments ?? [])
+    .map(({ name }) => name)
+    .filter((name) => sees(scope, name));
+  const all = await Promise.all(names.map((name) => requestsIn(site, name)));
+  const { done, total, trouble } = site.records.progress();
+  // The index is always a moment behind a busy ledger.
+  const behind = total - done > 1_000 ? ['the ledger is still being read'] : [];
+  const unread = trouble === undefined ? behind : [`the ledger could not be read completely: ${trouble}`];
+  return {
+    changes: await site.changes.waiting(scope),
+    requests: all.flatMap(({ requests }) => requests.filter(({ state }) => state === 'waiting')),
+    answers: all.flatMap(({ gathered, requests }) => answersIn(gathered, requests, site.host.now())),
+    troubles: [...new Set([...unread, ...all.flatMap(({ gathered }) => gathered.standing.unverified)])],
+  };
+}
+
+const idOf = (...parts: readonly string[]): string =>
+  hash('sha256', JSON.stringify(parts), 'hex').slice(0, 32);
+const stamp = (time: string): string => new Date(time).toISOString();
+
+export const waiverName = ({ rule, object }: Pick<WaiverRequest, 'rule' | 'object'>): string =>
+  `${rule} for ${object}`;
+
+/** One entry for each role that lacks approvals, and one for each waiver that does. */
+export function waitingEntries({ changes, requests }: Entries): readonly Entry[] {
+  const ofChanges = changes.flatMap(({ environment, set, name, since, requester, approvals }) =>
+    approvals.roles
+      .filter(({ given, count }) => given.length < count)
+      .map(
+        ({ role, count, given, able }): Entry => ({
+          ...{
+            id: idOf(environment, set, role),
+            state: 'waiting',
+            kind: 'change',
+            environment,
+            subject: set,
+            name,
+          },
+          ...{
+            time: stamp(since),
+            role,
+            href: ADDRESSES.approval(environment, set),
+            requester,
+            missing: count - given.length,
+            able,
+          },
+        }),
+      ),
+  );
+  const ofWaivers = requests.map(
+    (request): Entry => ({
+      ...{ id: idOf(request.id, request.requester), state: 'waiting', ...aboutWaiver(request) },
+      ...{ time: stamp(request.notBefore), missing: 1, able: request.able },
+    }),
+  );
+  return [...ofChanges, ...ofWaivers];
+}
+
+const aboutWaiver = (request: WaiverRequest) => {
+  const { environment, id, requester } = request;
+  return {
+    kind: 'waiver',
+    environment,
+    subject: id,
+    name: waiverName(request),
+    role: 'waiver',
+    href: ADDRESSES.waiver(environment, id),
+    requester,
+  } as const;
+};
+
+/** The approvals and rejections of sets, and the approvals and revocations of waivers. */
+export function answersIn(
+  { signed, standing }: Gathered,
+  requests: readonly WaiverRequest[],
+  now: Date,
+): readonly Entry[] {
+  const isRevoked = revocationsOf(signed);
+  const waivers = new Map(requests.map((request) => [request.id, request]));
+  const { approvals: duty } = standing;
+  const given = Map.groupBy(duty?.given ?? [], ({ digest }) => digest);
+  return signed.flatMap((one): Entry[] => {
+    if (one.kind !== 'approval' && one.kind !== 'rejection' && one.kind !== 'revocation') return [];
+    const { id, person, how } = one;
+    const { environment, time } = one.statement.predicate;
+    const subject = one.statement.subject[0]?.digest.sha256 ?? '';
+    const request = waivers.get(subject);
+    const answer = (state: Entry['state'], comment: string | undefined, why: string | undefined) => ({
+      ...{
+        id: idOf(id, person),
+        state,
+        time: stamp(time),
+        person,
+        how,
+        statement: id,
+        comment,
+        counts: why === undefined,
+        why,
+      },
+    });
+    if (one.kind === 'revocation')
+      return request?.state === 'revoked'
+        ? [{ ...answer('revoked', one.statement.predicate.reason, undefined), ...aboutWaiver(request) }]
+        : [];
+    const { role } = one.statement.predicate;
+    const ofSet = {
+      kind: 'change',
+      environment,
+      subject,
+      name: `sha256:${subject}`,
+      role,
+      href: ADDRESSES.statement(environment, id, person),
+    } as const;
+    if (one.kind === 'rejection') {
+      const isInForce = duty?.rejections?.some((each) => each.id === id && each.person === person);
+      const why = isInForce
+        ? undefined
+        : `${person} ${isRevoked(one) ? 'revoked the rejection' : WORDS.role}`;
+      return [{ ...answer('rejected', one.statement.predicate.reason, why), ...ofSet }];
+    }
+    const { comment, expires, imported } = one.statement.predicate;
+    if (role === 'waiver' && request !== undefined) {
+      const unused = isRevoked(one) ? 'the approval was revoked' : 'the waiver does not rest on it';
+      const why =
+        request.state === 'approved' && request.waiver?.approver === person && !isRevoked(one)
+          ? undefined
+          : unused;
+      const ended =
+        request.state === 'expired' || request.state === 'revoked' ? `the waiver is ${request.state}` : why;
+      return [{ ...answer('approved', comment, ended), ...aboutWaiver(request), expires }];
+    }
+    if (['waiver', 'review', 'lock'].includes(role)) return [];
+    const alike = given.get(subject) ?? [];
+    const own = alike.find((each) => each.id === id && each.person === person);
+    const frame = { environment, setDigest: subject, time: now, asked: { authors: [] } };
+    const excluded = duty && own ? exclusionsOf({ ...duty, given: alike }, frame)(own) : 'role';
+    const why =
+      excluded === 'revoked' ? 'the approval was revoked' : excluded && `${person} ${WORDS[excluded]}`;
+    return [
+      { ...answer('approved', comment, why), ...ofSet, expires, source: imported && forgeText(imported) },
+    ];
+  });
+}
+
+/** Adds to an answer what only its change knows: the name, the requester, and whether the signer is excluded. */
+export async function completed(site: Site, entry: Entry): Promise<Entry> {
+  const { kind, state, environment, subject, person } = entry;
+  const change =
+    kind === 'change' && state !== 'waiting' ? await site.changes.find(environment, subject) : undefined;
+  if (change === undefined) return entry;
+  const named = {
+    ...entry,
+    name: change.name,
+    requester: change.requester,
+    href: ADDRESSES.approval(environment, subject),
+  };
+  const excluded = change.approvals.roles
+    .find(({ role }) => role === entry.role)
+    ?.excluded.find((one) => one.person === person);
+  const why = person === change.requester ? WORDS.requester : excluded?.why;
+  return state === 'approved' && entry.counts && why !== undefined
+    ? { ...named, counts: false, why: `${person} ${why}` }
+    : named;
+}
+
+/** The place of an entry in a list, as a text that sorts by time. */
+export const cursorOf = ({ time, id }: Entry): string => `${time.replace(/\D/g, '')}-${id}`;
+
+export const newestFirst = (entries: readonly Entry[]): readonly Entry[] =>
+  entries.toSorted((a, b) => (a.time === b.time ? (a.id < b.id ? 1 : -1) : a.time < b.time ? 1 : -1));

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page on which a person reads a change, and approves or rejects it.
+import {
+  areaField,
+  capitalised,
+  headline,
+  hiddenField,
+  html,
+  linesPart,
+  listed,
+  mark,
+  type Part,
+  plural,
+  postForm,
+  type SignatureLine,
+  section,
+  selectField,
+  tablePart,
+  timePart,
+} from '../../../pages/parts/index.ts';
+import { APPROVAL_DAYS } from '../../../project/people/drafts.ts';
+import { stageMark } from '../../changes/index.ts';
+import { diffOf, diffPart, diffSummary } from '../../diff/index.ts';
+import { approvalLines, waitsFor } from '../../people/index.ts';
+import { ADDRESSES, type Reply, type Site, type Visit, type Visitor } from '../../site/index.ts';
+import { answersIn, completed, type Entry, newestFirst } from '../entries.ts';
+import { answerRefusal, approveRefusal, isOpen, rejectRefusal, rolesOf } from '../sign/able.ts';
+import { type ChangeSubject, changeAt, requestsIn } from '../subjects.ts';
+import { findingsSection, imagesSection } from './content.ts';
+import { answersTable, BACK, commandsPart, refusalPart, troublesPart, wordsPart } from './parts.ts';
+
+const MOST_ANSWERS = 100;
+
+export async function changePage(site: Site, visit: Visit): Promise<Reply> {
+  const { visitor } = visit;
+  const subject = await changeAt(site, visit);
+  const { change, decision, approvals } = subject;
+  const { environment, set, name } = change;
+  const [diff, { gathered, requests }] = await Promise.all([
+    diffOf(site, change),
+    requestsIn(site, environment),
+  ]);
+  const own = newestFirst(answersIn(gathered, [], site.host.now()).filter((one) => one.subject === set));
+  const answers = await Promise.all(own.slice(0, MOST_ANSWERS).map((one) => completed(site, one)));
+  const shown = change.stage === 'released' && approvals.state === 'rejected' ? approvals : change.approvals;
+  const lines = [requesterLine(subject), ...approvalLines(shown, isOpen(subject) ? visitor : {})];
+  const main = [
+    headline({
+      above: BACK,
+      title: `${name} to ${environment}`,
+      lead: leadOf(subject, visitor),
+      below: linesPart(lines),
+    }),
+    troublesPart(gathered.standing.unverified),
+    section(
+      capitalised(diffSummary(diff)),
+      html`A signature covers exactly these objects. See also <a href="${ADDRESSES.decision(decision.id)}">the check</a> and <a href="${ADDRESSES.change(environment, set)}">the way of this change</a>.`,
+      diffPart(diff),
+    ),
+    imagesSection(decision),
+    findingsSection(decision, requests),
+    answers.length === 0
+      ? undefined
+      : section(
+          `${plural(own.length, 'answer')} so far`,
+          'Each name leads to the signed file.',
+          tablePart(answersTable(answers, false)),
+        ),
+    answerSection(site, visitor, subject, answers),
+  ];
+  // The page is not live, because new content would replace a comment that is being typed.
+  return { kind: 'page', title: `${name} to ${environment}`, current: 'approvals', main };
+}
+
+function requesterLine({ change: { requester, since }, decision }: ChangeSubject): SignatureLine {
+  if (requester === undefined)
+    return { kind: 'open', name: 'Unknown requester', note: html`Checked ${timePart(since)}` };
+  const claimed = decision.requester?.trust === 'asserted' ? '. The name is claimed, not proved' : undefined;
+  return { name: requester, note: html`Requested it, ${timePart(since)}${claimed}` };
+}
+
+function leadOf({ change, approvals }: ChangeSubject, visitor: Visitor): Part {
+  const [rejection] = approvals.rejections;
+  const jump = waitsFor(change, visitor) ? html` <a href="#answer">Go to your answer</a>` : undefined;
+  if (rejection !== undefined && change.stage !== 'applied' && change.stage !== 'applying')
+    return html`${mark('deny', 'Rejected')} by ${listed(approvals.rejections.map(({ person }) => person))}: “${wordsPart(rejection.reason)}”`;
+  const remedy =
+    change.remedy === undefined || jump !== undefined ? undefined : ` ${capitalised(change.remedy)}.`;
+  return html`${stageMark(change.stage)} ${change.note}${remedy}${jump}`;
+}
+
+function answerSection(
+  site: Site,
+  visitor: Visitor,
+  subject: ChangeSubject,
+  answers: readonly Entry[],
+): Part {
+  const { change, approvals } = subject;
+  const { environment, set } = change;
+  const refusal = answerRefusal(site, visitor, subject);
+  const roles = rolesOf(site.found()?.project, environment, visitor.person);
+  const able = roles.filter((role) => approveRefusal(site, visitor, subject, role) === undefined);
+  const lacking = approvals.roles.filter(({ given, count }) => given.length < count).map(({ role }) => role);
+  const [role = 'ROLE'] = [...able.filter((one) => lacking.includes(one)), ...able, ...roles, ...lacking];
+  const [noApproval, noRejection] = [
+    approveRefusal(site, visitor, subject, role),
+    rejectRefusal(visitor, subject),
+  ];
+  const commands = isOpen(subject)
+    ? [
+        ['approve', 'PATH', '--role', role],
+        ['reject', 'PATH', '--role', role, '--reason', 'REASON'],
+      ]
+    : [['revoke', `sha256:${set}`, '--reason', 'REASON']];
+  const sentence = isOpen(subject)
+    ? html`PATH stands for the manifests. The command prints their set, which must be <code>sha256:${set}</code>.`
+    : undefined;
+  const terminal =
+    approvals.state === 'unneeded'
+      ? undefined
+      : commandsPart(environment, commands, refusal !== undefined, sentence);
+  if (refusal !== undefined)
+    return section(
+      'You cannot answer here',
+      'Reading the change needs no role.',
+      html`<div id="answer" class="stack">${refusalPart(refusal)}${terminal}</div>`,
+    );
+  const mine = answers
+    .filter(({ person, counts }) => person === visitor.person && counts)
+    .map(
+      ({ statement = '', person = '', state }) =>
+        html`<p><a href="${ADDRESSES.statement(environment, statement, person)}">Open your ${state === 'approved' ? 'approval' : 'rejection'}</a> to download or revoke it.</p>`,
+    );
+  const choices = able.length > 0 ? able : roles;
+  const form = postForm(ADDRESSES.approval(environment, set), visitor.formToken, [
+    choices.length > 1
+      ? selectField(
+          { name: 'role', label: 'Your role', value: role, help: 'You count once, in one role.' },
+          choices.map((one) => [one, one]),
+        )
+      : hiddenField('role', role),
+    areaField({
+      name: 'comment',
+      label: noApproval ? 'Reason' : 'Comment',
+      isRequired: true,
+      help: 'A rejection needs a reason. The text is signed, and everybody who sees this change can read it.',
+    }),
+    html`<p class="buttons">${noApproval ? undefined : html`<button class="primary" name="answer" value="approve" formnovalidate>Approve</button>`}<button name="answer" value="reject">Reject</button></p>`,
+  ]);
+  const effect = html`<p><small>The next page shows the exact bytes before you sign. An approval lasts ${APPROVAL_DAYS} days and lifts no finding. A rejection counts until you revoke it.</small></p>`;
+  return section(
+    'Your answer',
+    `You sign ${plural(change.objects, 'object')}, for ${environment} alone.`,
+    html`<div id="answer" class="stack">${noApproval && refusalPart(noRejection ?? noApproval)}${mine}${noRejection ? undefined : [form, effect]}${terminal}</div>`,
+  );
+}

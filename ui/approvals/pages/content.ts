@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// The images and findings of a check, as an approver needs them.
+import { isApprovalRule, isWaivable, REJECTED_RULE } from '../../../engine/people/index.ts';
+import type { DecisionPredicate, RecordedFinding } from '../../../engine/record/predicate.ts';
+import {
+  type Html,
+  html,
+  mark,
+  type Part,
+  plural,
+  section,
+  severityMark,
+  tableOf,
+  tablePart,
+  timePart,
+} from '../../../pages/parts/index.ts';
+import { objectLabel } from '../../diff/index.ts';
+import type { WaiverRequest } from '../../people/index.ts';
+import { ADDRESSES } from '../../site/index.ts';
+
+const MOST = 100;
+
+const morePart = (count: number, noun: string, { id }: DecisionPredicate): Part =>
+  count <= 0
+    ? undefined
+    : html`<p class="note">This page leaves out ${plural(count, noun)}. <a href="${ADDRESSES.decision(id)}">The check</a> has the whole record.</p>`;
+
+export function imagesSection(decision: DecisionPredicate): Part {
+  const { images, omittedImages } = decision;
+  const count = images.length + (omittedImages?.count ?? 0);
+  if (count === 0) return undefined;
+  const loose = images.filter(({ ref }) => !ref.includes('@')).length;
+  const items = images
+    .slice(0, MOST)
+    .map(
+      ({ ref }) =>
+        html`<li><code>${ref}</code>${ref.includes('@') ? undefined : html` ${mark('warn', 'no digest')}`}</li>`,
+    );
+  return section(
+    plural(count, 'image'),
+    loose > 0
+      ? 'The content of an image without a digest can change after you sign.'
+      : 'Each image listed here is pinned by its digest.',
+    [html`<ul class="approvals-list">${items}</ul>`, morePart(count - items.length, 'image', decision)],
+  );
+}
+
+const ORDER = ['error', 'fail', 'skip', 'warn'];
+
+function resultPart(
+  finding: RecordedFinding,
+  { id, scope: { environment = '' } }: DecisionPredicate,
+  requests: readonly WaiverRequest[],
+): Html {
+  const { result, rule, object, waiver, exemption } = finding;
+  if (result === 'error') return mark('error', 'No answer');
+  if (result === 'warn') return mark('warn', waiver === undefined ? 'Warns' : 'Passes by break-glass');
+  if (exemption !== undefined && result !== 'fail') return mark('waived', 'Exempt by the Project');
+  if (result !== 'fail') {
+    const used = requests.find((one) => one.id === waiver)?.waiver;
+    const link =
+      used &&
+      html`<small><a href="${ADDRESSES.waiver(environment, used.id)}">By ${used.requester} and ${used.approver}</a>, until ${timePart(used.expires)}</small>`;
+    return html`${mark('waived', 'Waived')}${link}`;
+  }
+  const open = requests.find(
+    (one) =>
+      one.rule === rule && one.object === object && (one.state === 'waiting' || one.state === 'approved'),
+  );
+  const link = open
+    ? html`<a href="${ADDRESSES.waiver(environment, open.id)}">A waiver ${open.state === 'waiting' ? 'waits' : 'is approved'}</a>`
+    : html`<a href="${ADDRESSES.newWaiver(environment, { rule, object, decision: id })}">Ask for a waiver</a>`;
+  return html`${mark('deny', 'Denies')}${isWaivable(rule) ? html`<small>${link}</small>` : undefined}`;
+}
+
+export function findingsSection(decision: DecisionPredicate, requests: readonly WaiverRequest[]): Part {
+  // The signature lines show missing approvals and rejections. An unproved requester needs a new check, so that finding stays.
+  const isShown = ({ rule, result }: Pick<RecordedFinding, 'rule' | 'result'>): boolean =>
+    (result !== 'fail' || (rule !== 'approval.missing' && rule !== REJECTED_RULE)) &&
+    (result === 'fail' || !isApprovalRule(rule));
+  const findings = decision.findings
+    .filter((one) => isShown(one) && (one.result !== 'skip' || (one.waiver ?? one.exemption) !== undefined))
+    .sort((a, b) => ORDER.indexOf(a.result) - ORDER.indexOf(b.result));
+  const all = [
+    ...findings.map(({ result }) => ({ result, count: 1 })),
+    ...(decision.omittedFindings ?? []).filter(isShown),
+  ];
+  const sum = (...results: readonly string[]): number =>
+    all.reduce((total, { result, count }) => total + (results.includes(result) ? count : 0), 0);
+  const [blocking, waived, warned] = [sum('fail', 'error'), sum('skip'), sum('warn')];
+  if (blocking + waived + warned === 0)
+    return section(
+      'No findings',
+      'No rule denies or warns, and nothing is waived.',
+      html`<p>${mark('allow', 'Passed')} ${plural(decision.evaluated.rules, 'rule')} checked ${plural(decision.evaluated.objects, 'object')} on ${timePart(decision.time)}.</p>`,
+    );
+  const heading = [
+    blocking && plural(blocking, 'blocking finding'),
+    waived && plural(waived, 'exception'),
+    warned && plural(warned, 'warning'),
+  ]
+    .filter(Boolean)
+    .join(', ');
+  const table = tableOf<RecordedFinding>(
+    'Findings',
+    [
+      {
+        name: 'Rule',
+        cell: ({ rule }) => ({
+          text: rule,
+          shown: isWaivable(rule) ? html`<a href="${ADDRESSES.rule(rule)}">${rule}</a>` : rule,
+        }),
+      },
+      { name: 'Object', cell: ({ object }) => objectLabel(object) },
+      { name: 'Severity', cell: ({ severity }) => ({ text: severity, shown: severityMark(severity) }) },
+      { name: 'Result', cell: (one) => ({ text: one.result, shown: resultPart(one, decision, requests) }) },
+    ],
+    findings.slice(0, MOST),
+  );
+  return section(
+    heading,
+    blocking > 0
+      ? 'An approval lifts no finding. The change needs a fix or a waiver too.'
+      : 'None of these blocks the change.',
+    [tablePart(table), morePart(blocking + waived + warned - table.rows.length, 'finding', decision)],
+  );
+}

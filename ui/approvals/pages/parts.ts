@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// Parts that several pages about approvals share.
+import { commandLine } from '../../../pages/escape/shell.ts';
+import {
+  capitalised,
+  commandPart,
+  facts,
+  fold,
+  type Html,
+  html,
+  mark,
+  type Part,
+  type Table,
+  tableOf,
+  timePart,
+} from '../../../pages/parts/index.ts';
+import { ADDRESSES, type UiError } from '../../site/index.ts';
+import type { Entry } from '../entries.ts';
+
+export const BACK = html`<a href="${ADDRESSES.approvals()}">Approvals</a>`;
+
+/** A text that a person wrote. It keeps its lines. */
+export const wordsPart = (text: string): Html => html`<span class="approvals-words">${text}</span>`;
+
+/** Facts that are the content of a section. Rows without a value are left out. */
+export const factsPart = (rows: readonly (readonly [string, Part])[]): Html =>
+  html`<div class="approvals-plain">${facts(rows.filter(([, value]) => value !== undefined))}</div>`;
+
+export const notePart = (content: Part): Html => html`<div class="note approvals-first">${content}</div>`;
+
+/** Says why the visitor cannot sign, and what to do instead. */
+export const refusalPart = ({ message, hint }: UiError): Html =>
+  notePart(html`<p><b>${capitalised(message)}.</b> ${capitalised(hint)}.</p>`);
+
+/** Says what could not be read. */
+export const troublesPart = (troubles: readonly string[]): Part =>
+  troubles
+    .slice(0, 5)
+    .map(
+      (text) =>
+        html`<p class="notice" role="status">${mark('error', 'Incomplete')} ${capitalised(text)}.</p>`,
+    );
+
+/** The commands that do the same as a form. */
+export const commandsPart = (
+  environment: string,
+  commands: readonly (readonly string[])[],
+  isOpen: boolean,
+  sentence?: Part,
+): Html =>
+  html`<div class="folds">${fold(
+    html`<span><b>On the command line</b></span>`,
+    html`<div class="inside">${sentence === undefined ? undefined : html`<p>${sentence}</p>`}${commands.map(
+      (words) => commandPart(commandLine(['countersign', ...words, '--env', environment, '--key', 'KEY'])),
+    )}</div>`,
+    isOpen,
+  )}</div>`;
+
+const ANSWERS = {
+  waiting: mark('waits', 'Waiting'),
+  approved: mark('allow', 'Approved'),
+  rejected: mark('deny', 'Rejected'),
+  revoked: mark('deny', 'Revoked'),
+} as const;
+
+function answerPart({ state, counts, why, source }: Entry): Html {
+  const word = counts ? ANSWERS[state] : html`<span class="quiet">${capitalised(state)}</span>`;
+  const note = why === undefined ? undefined : html`<small>Does not count now: ${why}</small>`;
+  return html`${word}${source === undefined ? undefined : html`<small>Imported from ${source}. It covers that, not these objects</small>`}${note}`;
+}
+
+/** The name of a change or waiver with its link. A set without a known check has only its digest. */
+export const namePart = ({ kind, name, href }: Pick<Entry, 'kind' | 'name' | 'href'>): Html =>
+  html`<a href="${href}">${kind === 'waiver' ? 'Waiver of ' : ''}${name.replace(/^(sha256:[0-9a-f]{12})[0-9a-f]{52}$/, 'Set $1')}</a>`;
+
+/** Signed answers. Without `isNamed` they all belong to the subject of the page. */
+export function answersTable(entries: readonly Entry[], isNamed: boolean): Table {
+  const shown = (name: string, part: (entry: Entry) => Part) => ({
+    name,
+    cell: (entry: Entry) => ({ text: '', shown: part(entry) }),
+  });
+  const signer = shown(
+    'Signed by',
+    ({ environment, statement = '', person = '', role, kind }) =>
+      html`<a href="${ADDRESSES.statement(environment, statement, person)}">${person}</a>${kind === 'change' ? html`<small>as ${role}</small>` : undefined}`,
+  );
+  return tableOf(
+    'Answers',
+    [
+      ...(isNamed
+        ? [shown('Subject', (entry) => html`${namePart(entry)}<small>in ${entry.environment}</small>`)]
+        : []),
+      signer,
+      shown('Answer', answerPart),
+      shown('Time', ({ time }) => timePart(time)),
+      shown(
+        'Comment',
+        ({ comment }) =>
+          comment && wordsPart(isNamed && comment.length > 160 ? `${comment.slice(0, 160)}…` : comment),
+      ),
+    ],
+    entries,
+  );
+}

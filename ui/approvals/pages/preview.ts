@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page before the provider's login. It shows the exact bytes that the login will sign.
+import { statementId } from '../../../engine/people/index.ts';
+import {
+  headline,
+  hiddenField,
+  html,
+  linesPart,
+  mark,
+  postForm,
+  section,
+} from '../../../pages/parts/index.ts';
+import type { Reply, Site, Visitor } from '../../site/index.ts';
+import { PREVIEW_MINUTES } from '../sign/fields.ts';
+import { type Place, writableOf } from '../sign/places.ts';
+import type { Plan } from '../sign/plans.ts';
+import { BACK } from './parts.ts';
+import { bytesPart, meaningPart, placesPart } from './signed.ts';
+
+export interface Preview {
+  readonly plan: Plan;
+  readonly bytes: Uint8Array;
+  readonly time: Date;
+  readonly places: readonly Place[];
+}
+
+export function previewPage(site: Site, visitor: Visitor, { plan, bytes, time, places }: Preview): Reply {
+  const canStore = writableOf(places).length > 0;
+  const fields = Object.entries({ ...plan.fields, time: time.toISOString(), digest: statementId(bytes) });
+  const form = postForm(plan.address, visitor.formToken, [
+    fields.map(([name, value]) => (value === undefined ? undefined : hiddenField(name, value))),
+    html`<p class="buttons"><button class="primary">Log in and sign</button><a href="${plan.address}">Cancel</a></p>`,
+  ]);
+  const title = `Sign your ${plan.title}`;
+  const main = [
+    headline({
+      above: BACK,
+      title,
+      lead: canStore
+        ? 'Nothing is signed yet. Your login at the provider signs the statement below, and nothing else.'
+        : html`${mark('warn', 'This server cannot store the signed file.')} You can still sign, but you must then download the file and deliver it yourself.`,
+    }),
+    section('The statement', 'These are its members in words.', meaningPart(plan.draft)),
+    section(
+      `The ${bytes.length} bytes`,
+      'The provider puts their digest into your ID token as the nonce. The token is your signature.',
+      bytesPart(bytes, true),
+    ),
+    section(
+      canStore ? 'Where the file goes' : 'No place is writable',
+      'You can also download the signed file.',
+      placesPart(site, places, false),
+    ),
+    section(
+      'Your signature',
+      `This page is valid for ${PREVIEW_MINUTES} minutes.`,
+      html`<div class="stack">${linesPart([{ kind: 'yours', name: visitor.name, note: `Signs the ${plan.draft.kind} for ${plan.draft.predicate.environment}` }])}${form}</div>`,
+    ),
+  ];
+  return { kind: 'page', title, current: 'approvals', main };
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Shows a statement and the places of its file, before and after it is signed.
+import { nonceOf } from '../../../attest/login/index.ts';
+import { textAt } from '../../../attest/members.ts';
+import { statementId } from '../../../engine/people/index.ts';
+import { capitalised, type Html, html, mark, type Part, timePart } from '../../../pages/parts/index.ts';
+import type { Draft } from '../../../project/people/draft.ts';
+import type { Site } from '../../site/index.ts';
+import { type Place, writableOf } from '../sign/places.ts';
+import { factsPart, notePart, wordsPart } from './parts.ts';
+
+const SUBJECTS: Readonly<Record<string, string>> = { 'set.txt': 'Set of objects', 'waiver.txt': 'Scope' };
+
+/** The members of a statement in words. */
+export function meaningPart({
+  kind,
+  subject: [about],
+  predicate,
+}: Pick<Draft, 'kind' | 'subject' | 'predicate'>): Html {
+  const shown = (part: (text: string) => Part, ...path: readonly string[]): Part => {
+    const text = textAt(predicate, ...path);
+    return text === undefined ? undefined : part(text);
+  };
+  const digest = (hex: string): Html => html`<code>sha256:${hex}</code>`;
+  return factsPart([
+    ['Kind', kind],
+    ['Environment', predicate.environment],
+    ['Role', shown(String, 'role')],
+    ['Rule', shown(String, 'rule')],
+    ['Object', shown((id) => html`<code>${id}</code>`, 'object')],
+    [
+      SUBJECTS[about?.name ?? ''] ?? capitalised(about?.name ?? 'subject'),
+      about && digest(about.digest.sha256),
+    ],
+    ['Project', shown(digest, 'projectDigest', 'sha256')],
+    ['Comment', shown(wordsPart, 'comment')],
+    ['Reason', shown(wordsPart, 'reason')],
+    ['Ticket', shown(String, 'ticket')],
+    ['From', shown(timePart, 'time') ?? shown(timePart, 'notBefore')],
+    [
+      'Until',
+      kind === 'rejection'
+        ? 'its signer revokes it'
+        : (shown(timePart, 'expires') ?? shown(timePart, 'until')),
+    ],
+  ]);
+}
+
+/** The bytes of a statement with their digest. `isLogin` adds the form in which the provider gets the digest. */
+export const bytesPart = (bytes: Uint8Array, isLogin: boolean): Html =>
+  html`<div class="stack"><pre class="command approvals-bytes"><code id="statement">${Buffer.from(bytes).toString('utf8')}</code></pre>${factsPart(
+    [
+      ['SHA-256', html`<code>${statementId(bytes)}</code>`],
+      [
+        'Nonce',
+        isLogin
+          ? html`<code>${nonceOf(bytes)}</code> <small>the same digest in base64url</small>`
+          : undefined,
+      ],
+    ],
+  )}</div>`;
+
+/** The places of a file, and the checks that will count it. `isStored` says whether the writing is over. */
+export function placesPart(site: Site, places: readonly Place[], isStored: boolean): Html {
+  const good = writableOf(places);
+  const items = places.map(({ name, fault }) =>
+    fault === undefined
+      ? html`<li>${mark('allow', isStored ? 'Stored' : 'Writable')} ${capitalised(name)}</li>`
+      : html`<li>${mark('error', isStored ? 'Not stored' : 'Not writable')} ${capitalised(name)}: ${fault}</li>`,
+  );
+  const list =
+    items.length === 0
+      ? html`<p>The Project names neither <code>statements</code> nor <code>recordSources</code>.</p>`
+      : html`<ul class="approvals-list">${items}</ul>`;
+  if (good.length === 0) return html`<div class="stack">${list}${notePart(deliverPart(site))}</div>`;
+  const local = good.some(({ kind }) => kind === 'folder')
+    ? html`A <code>check</code> that reads the same folder counts it too. In another checkout, commit the file there.`
+    : html`A local <code>check</code> reads no record source: commit the file to the Project’s folder, or pass its folder with <code>--approvals</code>.`;
+  const replicas =
+    site.place.url !== undefined && good.every(({ isOnDisk }) => isOnDisk)
+      ? notePart(
+          html`<p>${mark('warn', 'Only on this disk')} Other replicas count the file only if they mount the same folder. With <code>recordSources: [{ledger: own}]</code> in the Project, the database reaches them all.</p>`,
+        )
+      : undefined;
+  return html`<div class="stack">${list}<p><code>check --server</code> and the webhook count the file within seconds. ${local}</p>${replicas}</div>`;
+}
+
+function deliverPart(site: Site): Html {
+  const { recordSources = [], statements } = site.found()?.project ?? {};
+  const ways = [
+    ...(recordSources.length === 0 ? [] : [html`run <code>countersign publish FILE</code>`]),
+    statements === undefined
+      ? html`pass its folder to <code>check --approvals</code>`
+      : html`commit it to the folder <code>${statements.directory}</code> beside the Project`,
+  ];
+  return html`<p><b>The file counts only after you deliver it.</b> Download it, and ${ways.map((way, index) => (index === 0 ? way : [' or ', way]))}. An administrator can spare you this with <code>recordSources: [{ledger: own}]</code> in the Project.</p>`;
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page of one signed statement, and its file. A signer arrives here from the provider, and learns what happens next.
+import { claimedBy } from '../../../engine/people/claimed.ts';
+import { type Gathered, revocationsOf, type Signed } from '../../../engine/people/index.ts';
+import {
+  areaField,
+  capitalised,
+  headline,
+  html,
+  linesPart,
+  listed,
+  mark,
+  type Part,
+  postForm,
+  section,
+  timePart,
+} from '../../../pages/parts/index.ts';
+import { signedName } from '../../../project/people/draft.ts';
+import { forgeText } from '../../people/index.ts';
+import { ADDRESSES, notFound, type Reply, type Site, type Visit } from '../../site/index.ts';
+import { answersIn, completed } from '../entries.ts';
+import { loginRefusal } from '../sign/able.ts';
+import type { Receipt, Receipts } from '../sign/flow.ts';
+import { writableOf } from '../sign/places.ts';
+import { isRevocable } from '../sign/plans.ts';
+import { environmentIn, requestsIn, statementAt } from '../subjects.ts';
+import { BACK, commandsPart, refusalPart, troublesPart } from './parts.ts';
+import { bytesPart, meaningPart, placesPart } from './signed.ts';
+
+interface Shown {
+  readonly signed: Signed;
+  readonly gathered: Gathered;
+  readonly file: Uint8Array;
+  /** Only the signer sees the receipt. */
+  readonly receipt: Receipt | undefined;
+  /** Whether the server reads the file. */
+  readonly isRead: boolean;
+}
+
+async function shownAt(site: Site, visit: Visit, receipts: Receipts): Promise<Shown> {
+  const environment = environmentIn(visit, 'the statement');
+  const { id, person } = visit.params;
+  const isNamed = (one: Signed): boolean =>
+    one.id === id && one.person === person && one.statement.predicate.environment === environment;
+  const receipt = receipts.get(visit.visitor.person ?? '')?.findLast(({ signed }) => isNamed(signed));
+  if (receipt !== undefined) {
+    const gathered = await site.people.gathered(environment);
+    return {
+      signed: receipt.signed,
+      gathered,
+      file: Buffer.from(receipt.text),
+      receipt,
+      isRead: gathered.signed.some(isNamed),
+    };
+  }
+  const { signed, gathered } = await statementAt(site, visit);
+  const file = (await site.people.files()).find(({ name }) => name === signed.file)?.bytes;
+  if (file === undefined) throw notFound('the statement');
+  return { signed, gathered, file, receipt, isRead: true };
+}
+
+export async function statementFile(site: Site, visit: Visit, receipts: Receipts): Promise<Reply> {
+  const { signed, file } = await shownAt(site, visit, receipts);
+  return {
+    kind: 'file',
+    name: signedName(signed.kind, Buffer.from(file).toString()),
+    type: 'application/json',
+    bytes: file,
+  };
+}
+
+export async function statementPage(site: Site, visit: Visit, receipts: Receipts): Promise<Reply> {
+  const shown = await shownAt(site, visit, receipts);
+  const { signed, gathered, file, receipt, isRead } = shown;
+  const { kind, id, person, how, statement } = signed;
+  const { environment } = statement.predicate;
+  const address = ADDRESSES.statement(environment, id, person);
+  const noun = kind === 'waiver' ? 'request for a waiver' : kind;
+  const title =
+    person === visit.visitor.person && how !== 'forge'
+      ? `Your ${noun} is signed`
+      : `${capitalised(noun)} by ${person}`;
+  const imported = signed.kind === 'approval' ? signed.statement.predicate.imported : undefined;
+  const time = timePart(
+    'time' in statement.predicate ? statement.predicate.time : statement.predicate.notBefore,
+  );
+  const note = imported
+    ? html`Approved in ${forgeText(imported)} of ${imported.project}, for commit <code>${imported.commit}</code>. A job imported it: it covers that commit, not these objects`
+    : html`Signed by ${how}, ${time}`;
+  const download = html`<p class="buttons"><a class="button${isRead ? '' : ' primary'}" href="${address}/file" download>Download the signed file</a></p>`;
+  const isLost = receipt !== undefined && writableOf(receipt.places).length === 0 && !isRead;
+  const main = [
+    headline({
+      above: BACK,
+      title,
+      lead: isRead
+        ? await effectOf(site, shown)
+        : html`${mark('warn', 'It does not count yet.')} ${isLost ? 'This server could not store it. Download it now, because a restart loses it.' : 'The server has not read the file.'}`,
+      below: linesPart([{ kind: imported ? 'done' : 'pen', name: person, note }]),
+    }),
+    troublesPart(gathered.standing.unverified),
+    section(
+      'The signed file',
+      html`With this file, <code>verify record --approvals</code> checks the signature offline.`,
+      html`<div class="stack">${download}${receipt && (isLost || writableOf(receipt.places).length > 0) ? placesPart(site, receipt.places, true) : undefined}</div>`,
+    ),
+    section('The statement', 'These are its members in words.', meaningPart({ kind, ...statement })),
+    section(
+      'The signed bytes',
+      'The digest of these bytes is the id of the statement.',
+      bytesPart(claimedBy(file)?.payload ?? new Uint8Array(), how === 'login'),
+    ),
+    isRead && isRevocable(signed, gathered, visit.visitor) ? revokeSection(site, visit, signed) : undefined,
+  ];
+  return { kind: 'page', title, current: 'approvals', main };
+}
+
+/** Says whether the statement counts, and what must happen next. */
+async function effectOf(site: Site, { signed, gathered }: Shown): Promise<Part> {
+  const { environment } = signed.statement.predicate;
+  const digest = signed.statement.subject[0]?.digest.sha256 ?? '';
+  const { requests } = await requestsIn(site, environment);
+  const request = requests.find(({ id }) => id === digest || id === signed.id);
+  if (revocationsOf(gathered.signed)(signed)) return html`${mark('deny', 'Revoked')} It no longer counts.`;
+  if (request !== undefined) {
+    const link = html`<a href="${ADDRESSES.waiver(environment, request.id)}">The waiver of ${request.rule}</a>`;
+    if (request.state === 'waiting')
+      return html`${link} waits for ${request.able.length === 0 ? 'a second person' : listed(request.able, 'or')}. Send them its address.`;
+    return html`${link} is ${request.state}.${request.state === 'approved' ? ' Run the check again to use it.' : undefined}`;
+  }
+  if (signed.kind === 'revocation') {
+    const target = gathered.signed.find(({ id }) => id === digest);
+    if (target === undefined) return 'The statement that it revokes is not known here.';
+    const link = html`<a href="${ADDRESSES.statement(environment, digest, target.person)}">The ${target.kind} of ${target.person}</a>`;
+    return html`${link} ${revocationsOf(gathered.signed)(target) ? 'no longer counts. The next check knows this.' : 'still counts, because this signer may not revoke it.'}`;
+  }
+  const own = answersIn(gathered, [], site.host.now()).find(
+    (one) => one.statement === signed.id && one.person === signed.person,
+  );
+  if (own === undefined) return `Its signature is valid in ${environment}.`;
+  const [entry, change] = [await completed(site, own), await site.changes.find(environment, digest)];
+  const name = change === undefined ? 'Its set' : html`<a href="${entry.href}">${change.name}</a>`;
+  if (!entry.counts) return html`It does not count now: ${entry.why}.${change && html` See ${name}.`}`;
+  if (signed.kind === 'rejection')
+    return html`${mark('deny', 'Rejected')} ${name} cannot be released or started in ${environment} until ${signed.person} revokes this.`;
+  if (change === undefined) return html`No check of its set is in this ledger.`;
+  return html`${mark('allow', 'Approved')} ${name}: ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
+}
+
+function revokeSection(site: Site, { visitor }: Visit, { kind, id, person, statement }: Signed): Part {
+  const { environment } = statement.predicate;
+  const refusal = loginRefusal(site, visitor, environment, 'approval');
+  const form = postForm(ADDRESSES.statement(environment, id, person), visitor.formToken, [
+    areaField({ name: 'comment', label: 'Reason', isRequired: true }, 2),
+    html`<p class="buttons"><button>Revoke the ${kind}</button></p>`,
+  ]);
+  return section(
+    'Take it back',
+    kind === 'approval'
+      ? 'A revocation also ends a released change that needs this approval.'
+      : 'The approvals of the change then count again.',
+    html`<div class="stack">${refusal ? refusalPart(refusal) : form}${commandsPart(environment, [['revoke', 'FILE', '--reason', 'REASON']], refusal !== undefined)}</div>`,
+  );
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+// The form with which a person asks for a waiver of one finding.
+import { isWaivable, mostDays } from '../../../engine/people/index.ts';
+import {
+  areaField,
+  headline,
+  html,
+  inputField,
+  listed,
+  type Part,
+  plural,
+  postForm,
+  section,
+  selectField,
+  severityMark,
+  timePart,
+} from '../../../pages/parts/index.ts';
+import { madeFrom } from '../../../project/people/made.ts';
+import { objectLabel } from '../../diff/index.ts';
+import { ADDRESSES, type Reply, type Site, type Visit } from '../../site/index.ts';
+import { requestRefusal, secondPeople } from '../sign/able.ts';
+import { wildcardOf } from '../sign/fields.ts';
+import { findingAt, requestsIn } from '../subjects.ts';
+import { BACK, commandsPart, factsPart, refusalPart, troublesPart } from './parts.ts';
+
+const USUAL_DAYS = 14;
+
+export async function waivePage(site: Site, visit: Visit): Promise<Reply> {
+  const { visitor } = visit;
+  const subject = await findingAt(site, visit);
+  const { environment, decision, finding } = subject;
+  const { rule, object, severity } = finding;
+  const { requests, gathered } = await requestsIn(site, environment);
+  const refusal = requestRefusal(site, visitor, subject);
+  const most = isWaivable(rule) ? mostDays(severity, site.found()?.project.waivers?.longestDays) : 0;
+  const [days, seconds, made] = [
+    Math.min(USUAL_DAYS, most),
+    secondPeople(site, visitor, environment),
+    madeFrom(object),
+  ];
+  const open = requests
+    .filter(
+      (one) =>
+        one.rule === rule &&
+        [object, wildcardOf(object)].includes(one.object) &&
+        (one.state === 'waiting' || one.state === 'approved'),
+    )
+    .map(
+      ({ id, state, requester, expires }): Part =>
+        html`<a href="${ADDRESSES.waiver(environment, id)}">${requester}’s, ${state}, until ${timePart(expires)}</a>`,
+    );
+  const [, kind = '', namespace = ''] = object.split('/');
+  const form = postForm(ADDRESSES.newWaiver(environment, { rule, object, decision }), visitor.formToken, [
+    areaField({
+      name: 'reason',
+      label: 'Reason',
+      isRequired: true,
+      help: 'Say why the finding cannot be fixed now. Approvers and auditors read this.',
+    }),
+    inputField({
+      name: 'ticket',
+      label: 'Ticket',
+      isRequired: true,
+      help: 'The ticket in which the fix is followed up.',
+    }),
+    inputField(
+      {
+        name: 'days',
+        label: 'Days',
+        value: String(days),
+        isRequired: true,
+        help: `The Project allows at most ${plural(most, 'day')} for ${severity} findings.`,
+      },
+      'number',
+    ),
+    selectField({ name: 'covers', label: 'Covers' }, [
+      ['object', `Only ${objectLabel(object)}`],
+      ['kind', `Every ${kind}${namespace && ` in ${namespace}`}`],
+    ]),
+    html`<p class="buttons"><button class="primary">Ask for the waiver</button><small>The next page shows the exact bytes before you sign.</small></p>`,
+  ]);
+  const command = [
+    'waive',
+    rule,
+    '--object',
+    object,
+    '--reason',
+    'REASON',
+    '--ticket',
+    'TICKET',
+    '--expires',
+    `${days}d`,
+  ];
+  const isPossible = most > 0 && seconds.length > 0;
+  const main = [
+    headline({
+      above: BACK,
+      title: `Ask for a waiver of ${rule}`,
+      lead: isPossible
+        ? html`A waiver lifts one rule for a limited time. It counts once ${listed(seconds, 'or')} has approved it.`
+        : 'No waiver is possible for this finding.',
+    }),
+    troublesPart(gathered.standing.unverified),
+    section(
+      'The finding',
+      html`<a href="${ADDRESSES.decision(decision)}">Its decision</a> shows how to fix it instead.`,
+      factsPart([
+        ['Rule', html`<a href="${ADDRESSES.rule(rule)}">${rule}</a>`],
+        ['Severity', severityMark(severity)],
+        ['Object', html`${objectLabel(object)} <code>${object}</code>`],
+        ['Environment', environment],
+        ['Open waivers', open.length === 0 ? undefined : listed(open)],
+        [
+          'Not covered',
+          made.length === 0
+            ? undefined
+            : html`Kubernetes creates other objects from this one, and the webhook checks each. If the rule applies to them too, also waive it for ${listed(made.map((one) => html`<code>${one}</code>`))}.`,
+        ],
+      ]),
+    ),
+    section(
+      refusal === undefined ? 'Your request' : 'You cannot ask here',
+      'The requester signs first, and a second person approves.',
+      html`<div class="stack">${refusal === undefined ? form : refusalPart(refusal)}${isPossible ? commandsPart(environment, [command], refusal !== undefined) : undefined}</div>`,
+    ),
+  ];
+  return { kind: 'page', title: `Ask for a waiver of ${rule}`, current: 'approvals', main };
+}

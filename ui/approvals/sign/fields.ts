@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the fields of the forms that lead to a signature.
+import type { Severity } from '../../../engine/index.ts';
+import { textIn, UiError } from '../../site/index.ts';
+
+/** The limits of the published schemas. */
+const LONGEST = { comment: 4096, reason: 4096, ticket: 256 } as const;
+type Typed = keyof typeof LONGEST;
+
+/** A page cannot show these characters as they are, and a signer must see every byte. */
+const INVISIBLE = /[^\P{Cc}\n\t]|\p{Cf}|[\u2028\u2029]/gu;
+
+/** The text that a person typed, without invisible characters; undefined if it is blank. @throws {UiError} UI_REQUEST */
+export function typedIn(form: URLSearchParams, name: Typed): string | undefined {
+  const text = (textIn(form, name) ?? '').toWellFormed().replace(INVISIBLE, '').trim();
+  if (text.length > LONGEST[name])
+    throw new UiError(
+      'UI_REQUEST',
+      `the ${name} must have at most ${LONGEST[name]} characters`,
+      'go back, and shorten it',
+    );
+  return text === '' ? undefined : text;
+}
+
+/** The same for a text that is required. @throws {UiError} UI_REQUEST */
+export function neededIn(form: URLSearchParams, name: Typed, message: string): string {
+  const text = typedIn(form, name);
+  if (text !== undefined) return text;
+  throw new UiError('UI_REQUEST', message, 'go back, and fill in the field');
+}
+
+/** The length of a waiver in days. @throws {UiError} UI_REQUEST */
+export function daysIn(form: URLSearchParams, most: number, severity: Severity): number {
+  const text = textIn(form, 'days') ?? '';
+  if (/^[1-9]\d{0,4}$/.test(text) && Number(text) <= most) return Number(text);
+  throw new UiError(
+    'UI_REQUEST',
+    `a waiver of a ${severity} finding must last 1 to ${most} whole days`,
+    'go back, and choose another length',
+  );
+}
+
+/** The id that stands for every object of the same kind and namespace. */
+export const wildcardOf = (object: string): string => `${object.split('/').slice(0, 3).join('/')}/*`;
+
+/** A login must follow its statement within 15 minutes. This leaves five of them for the provider. */
+export const PREVIEW_MINUTES = 10;
+/** Another replica may have made the page. */
+const SKEW_MS = 30_000;
+
+/** The time at which the bytes were shown. @throws {UiError} UI_CONFLICT if that is too long ago, or not a time */
+export function shownAt(form: URLSearchParams, now: Date): Date {
+  const time = new Date(textIn(form, 'time') ?? Number.NaN);
+  const ageMs = now.getTime() - time.getTime();
+  if (ageMs >= -SKEW_MS && ageMs <= PREVIEW_MINUTES * 60_000) return time;
+  throw new UiError(
+    'UI_CONFLICT',
+    `the page with the statement has expired: it is valid for ${PREVIEW_MINUTES} minutes`,
+    'nothing was signed: go back to the form, and send it again',
+  );
+}

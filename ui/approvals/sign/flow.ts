@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+// The three steps of a signature: show the bytes, send the visitor to the provider, and verify and store the signed file.
+// Each step makes the statement again from the form. No bytes are taken from the browser, only a time and a digest to compare with.
+import { AttestError } from '../../../attest/error.ts';
+import { EngineError } from '../../../engine/index.ts';
+import { claimedBy } from '../../../engine/people/claimed.ts';
+import { gather, type Signed, statementId } from '../../../engine/people/index.ts';
+import { acceptSigned, draftBytes, signedName } from '../../../project/people/draft.ts';
+import { provedFile, trustOf } from '../../../project/people/standing.ts';
+import type { Found } from '../../../project/project.ts';
+import { UsageError } from '../../../project/usage.ts';
+import { failureEvent } from '../../../webhook/log.ts';
+import { publishedFile } from '../../people/index.ts';
+import { ADDRESSES, notFound, type Reply, type Site, textIn, UiError, type Visit } from '../../site/index.ts';
+import { previewPage } from '../pages/preview.ts';
+import { shownAt } from './fields.ts';
+import { type Place, probePlaces, storeFile, writableOf } from './places.ts';
+import type { Plan, Planner } from './plans.ts';
+
+/** A file that was signed here, and the places that have it. */
+export interface Receipt {
+  readonly signed: Signed;
+  readonly text: string;
+  readonly places: readonly Place[];
+}
+
+/** The latest receipts of each person, oldest first. A file that no place has accepted exists only here. */
+export type Receipts = ReadonlyMap<string, readonly Receipt[]>;
+
+const RECEIPTS_PER_PERSON = 20;
+
+interface Prepared {
+  readonly plan: Plan;
+  readonly found: Found;
+  readonly bytes: Uint8Array;
+}
+
+export function openSigning(site: Site): {
+  readonly receipts: Receipts;
+  answer(visit: Visit, planner: Planner): Promise<Reply>;
+} {
+  const receipts = new Map<string, readonly Receipt[]>();
+  /** One file at a time, so that the second of two equal answers sees the first. */
+  let turn: Promise<unknown> = Promise.resolve();
+
+  async function prepare(visit: Visit, planner: Planner, time: Date, shown?: string): Promise<Prepared> {
+    const plan = await refusing(() => planner(site, visit, time));
+    const [found, bytes] = [site.found(), await refusing(async () => draftBytes(plan.draft))];
+    if (found === undefined) throw notFound('the Project');
+    if (shown === undefined || shown === statementId(bytes)) return { plan, found, bytes };
+    throw new UiError(
+      'UI_CONFLICT',
+      'the statement is no longer the one that you were shown, because the Project or the form has changed',
+      'nothing was stored: go back to the form, and send it again',
+    );
+  }
+
+  async function finish(prepared: Prepared, text: string, person: string | undefined): Promise<Reply> {
+    const signed = await refusing(() => verified(site, prepared, text, person));
+    const { environment } = signed.statement.predicate;
+    const places = await storeFile(site, prepared.found, signed.file, text);
+    const earlier = receipts.get(signed.person) ?? [];
+    receipts.set(signed.person, [...earlier, { signed, text, places }].slice(-RECEIPTS_PER_PERSON));
+    const stored = writableOf(places);
+    const where = stored.map(({ name }) => name).join(' and ') || 'no place, so it does not count yet';
+    const message = `${signed.person} signed the ${signed.kind} sha256:${signed.id} in the browser; it is stored in ${where}`;
+    site.log({ level: stored.length > 0 ? 'info' : 'warn', event: 'statements', environment, message });
+    // The server also finds the file by itself, so a failure here must not cost the signer the receipt.
+    await site.server
+      ?.reread()
+      .catch((error: unknown) => site.log(failureEvent(error, { about: 'statements' })));
+    await site.people.refresh(
+      stored.some(({ kind }) => kind === 'source') ? publishedFile(Buffer.from(text)) : undefined,
+    );
+    return { kind: 'redirect', to: ADDRESSES.statement(environment, signed.id, signed.person) };
+  }
+
+  return {
+    receipts,
+    answer: async (visit, planner) => {
+      const [now, shown] = [site.host.now(), textIn(visit.form, 'digest')];
+      const time = shown === undefined ? now : shownAt(visit.form, now);
+      const { plan, found, bytes } = await prepare(visit, planner, time, shown);
+      if (shown === undefined)
+        return previewPage(site, visit.visitor, {
+          plan,
+          bytes,
+          time,
+          places: await probePlaces(site, found),
+        });
+      return {
+        kind: 'sign',
+        statement: bytes,
+        signed: (text, visitor) => {
+          const next = turn.then(async () => {
+            // Roles, the Project and other people's statements may have changed during the login.
+            await site.people.refresh();
+            return finish(await prepare({ ...visit, visitor }, planner, time, shown), text, visitor.person);
+          });
+          turn = next.catch(() => undefined);
+          return next;
+        },
+      };
+    },
+  };
+}
+
+const refused = (why: string): UiError =>
+  new UiError(
+    'UI_FORBIDDEN',
+    `the signed statement would not count: ${why}`,
+    'nothing was stored: open the approvals, and sign again',
+  );
+
+/** Verifies the file as `check` will: by itself, and then together with the other statements. */
+async function verified(
+  site: Site,
+  { plan, found: { project }, bytes }: Prepared,
+  text: string,
+  person: string | undefined,
+): Promise<Signed> {
+  const [now, name] = [site.host.now(), signedName(plan.draft.kind, text)];
+  const signed = await acceptSigned(plan.draft, { name, text }, { project, now });
+  if (signed.id !== statementId(bytes)) throw refused('it is not the statement that you were shown');
+  if (signed.person !== person) throw refused('another person has signed it');
+  const environment = project.environments.find((one) => one.name === signed.statement.predicate.environment);
+  if (environment === undefined) throw notFound('the environment');
+  const others = (await site.people.files()).filter(
+    (one) => claimedBy(one.bytes)?.environment === environment.name,
+  );
+  const file = await provedFile({ name, bytes: Buffer.from(text), isOwn: true }, project, now);
+  const fault = plan.faultIn(
+    gather([...others, file], { project, environment, trust: trustOf(project), at: now }),
+    signed,
+  );
+  if (fault !== undefined) throw refused(fault);
+  return signed;
+}
+
+/** Turns the refusals of the command line's code into refusals of a request. */
+async function refusing<T>(work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (cause) {
+    if (cause instanceof UsageError) throw new UiError('UI_FORBIDDEN', cause.message, cause.hint, { cause });
+    if (cause instanceof AttestError && cause.code === 'KEY_MISMATCH')
+      throw new UiError(
+        'UI_FORBIDDEN',
+        cause.message,
+        'nothing was stored: ask an administrator to check "login" in the Project',
+        { cause },
+      );
+    if (cause instanceof EngineError && cause.code === 'RECORD_SHAPE')
+      throw new UiError(
+        'UI_REQUEST',
+        [cause.message, ...cause.problems.map(({ message }) => message)].join(': '),
+        'no statement can be made for this',
+        { cause },
+      );
+    throw cause;
+  }
+}

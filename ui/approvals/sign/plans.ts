@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+// Turns a form into the statement to sign. The same form, time and Project always give the same bytes.
+import {
+  exclusionsOf,
+  type Gathered,
+  mostDays,
+  revocationsOf,
+  type Signed,
+  WORDS,
+} from '../../../engine/people/index.ts';
+import type { Draft } from '../../../project/people/draft.ts';
+import {
+  approvalDraft,
+  type DraftFrame,
+  rejectionDraft,
+  revocationDraft,
+  secondDraft,
+  waiverDraft,
+} from '../../../project/people/drafts.ts';
+import { ADDRESSES, choiceIn, notFound, type Site, textIn, UiError, type Visit } from '../../site/index.ts';
+import { changeAt, findingAt, requestsIn, statementAt, waiverAt } from '../subjects.ts';
+import {
+  answerRefusal,
+  approveRefusal,
+  endRefusal,
+  loginRefusal,
+  rejectRefusal,
+  requestRefusal,
+  rolesOf,
+  secondRefusal,
+} from './able.ts';
+import { daysIn, neededIn, typedIn, wildcardOf } from './fields.ts';
+
+/** One statement that a visitor wants to sign. */
+export interface Plan {
+  readonly draft: Draft;
+  /** The statement in words, after "your": `approval of shop 2.1.0`. */
+  readonly title: string;
+  /** The page of the form, which is also the address that receives it. */
+  readonly address: string;
+  /** The fields that make this plan again. */
+  readonly fields: Readonly<Record<string, string | undefined>>;
+  /** Why the signed statement would have no effect beside the others; undefined if it would. */
+  faultIn(gathered: Gathered, signed: Signed): string | undefined;
+}
+
+/** Makes the plan of a form for a time. Rejects with {UiError} if the visitor may not sign it, and with {UsageError} */
+export type Planner = (
+  site: Site,
+  visit: Pick<Visit, 'visitor' | 'params' | 'query' | 'form'>,
+  time: Date,
+) => Promise<Plan>;
+
+function refuseIf(refusal: UiError | undefined): void {
+  if (refusal !== undefined) throw refusal;
+}
+
+function frameOf(site: Site, name: string, now: Date): DraftFrame {
+  const project = site.found()?.project;
+  const environment = project?.environments.find((one) => one.name === name);
+  if (project === undefined || environment === undefined) throw notFound('the environment');
+  return { project, environment, now };
+}
+
+function answerIn<Word extends string>(form: URLSearchParams, words: readonly Word[]): Word {
+  const answer = choiceIn(form, 'answer', words);
+  if (answer !== undefined) return answer;
+  throw new UiError('UI_REQUEST', 'the form has no answer', `go back, and choose ${words.join(' or ')}`);
+}
+
+export const changePlan: Planner = async (site, visit, time) => {
+  const { visitor, form } = visit;
+  const subject = await changeAt(site, visit);
+  const { environment, set, name } = subject.change;
+  refuseIf(answerRefusal(site, visitor, subject));
+  const frame = frameOf(site, environment, time);
+  const [answer, role = ''] = [answerIn(form, ['approve', 'reject']), textIn(form, 'role')];
+  const roles = rolesOf(frame.project, environment, visitor.person);
+  if (!roles.includes(role))
+    throw new UiError(
+      'UI_FORBIDDEN',
+      `you do not have the role ${JSON.stringify(role)}`,
+      `answer as ${roles.join(' or ')}`,
+    );
+  const address = ADDRESSES.approval(environment, set);
+  if (answer === 'reject') {
+    refuseIf(rejectRefusal(visitor, subject));
+    const reason = neededIn(form, 'comment', 'a rejection requires a reason');
+    return {
+      draft: rejectionDraft({ set, role, reason }, frame),
+      ...{ title: `rejection of ${name}`, address, fields: { answer, role, comment: reason } },
+      faultIn: ({ standing }, { id, person }) =>
+        standing.approvals?.rejections?.some((one) => one.id === id && one.person === person)
+          ? undefined
+          : 'it was revoked',
+    };
+  }
+  refuseIf(approveRefusal(site, visitor, subject, role));
+  const comment = typedIn(form, 'comment');
+  return {
+    draft: approvalDraft({ set, role, comment }, frame),
+    ...{ title: `approval of ${name}`, address, fields: { answer, role, comment } },
+    faultIn: ({ standing: { approvals: duty } }, { id, person }) => {
+      const given = duty?.given.find((one) => one.id === id && one.person === person);
+      if (duty === undefined || given === undefined) return 'the environment requires no approvals';
+      const { requester } = subject.decision;
+      const asked = { authors: [], ...(requester && { requester }) };
+      const why = exclusionsOf(duty, { environment, setDigest: set, time: site.host.now(), asked })(given);
+      return why && `${person} ${WORDS[why]}`;
+    },
+  };
+};
+
+const revoking = (target: Signed, reason: string, frame: DraftFrame): Pick<Plan, 'draft' | 'faultIn'> => ({
+  draft: revocationDraft(target, reason, frame),
+  faultIn: ({ signed }) =>
+    revocationsOf(signed)(target) ? undefined : `the ${target.kind} would stay in force`,
+});
+
+export const waiverPlan: Planner = async (site, visit, time) => {
+  const { visitor, form } = visit;
+  const { request, gathered } = await waiverAt(site, visit);
+  const { environment, id, rule } = request;
+  const answer = answerIn(form, ['approve', 'revoke']);
+  refuseIf((answer === 'approve' ? secondRefusal : endRefusal)(site, visitor, request));
+  const target = gathered.signed.find((one) => one.id === id && one.person === request.requester);
+  if (target?.kind !== 'waiver') throw notFound('the waiver');
+  const [frame, address] = [frameOf(site, environment, time), ADDRESSES.waiver(environment, id)];
+  if (answer === 'revoke') {
+    const comment = neededIn(form, 'comment', 'a revocation requires a reason');
+    return {
+      ...revoking(target, comment, frame),
+      title: `revocation of the waiver of ${rule}`,
+      address,
+      fields: { answer, comment },
+    };
+  }
+  const comment = typedIn(form, 'comment');
+  return {
+    draft: secondDraft(target, { comment }, frame),
+    ...{ title: `approval of the waiver of ${rule}`, address, fields: { answer, comment } },
+    faultIn: ({ standing }) =>
+      standing.waivers.some((one) => one.id === id) ? undefined : 'the waiver would still not count',
+  };
+};
+
+export const requestPlan: Planner = async (site, visit, time) => {
+  const { visitor, form } = visit;
+  const subject = await findingAt(site, visit);
+  refuseIf(requestRefusal(site, visitor, subject));
+  const { environment, decision, finding } = subject;
+  const { rule, severity } = finding;
+  const frame = frameOf(site, environment, time);
+  const covers = choiceIn(form, 'covers', ['object', 'kind']);
+  const object = covers === 'kind' ? wildcardOf(finding.object) : finding.object;
+  const days = daysIn(form, mostDays(severity, frame.project.waivers?.longestDays), severity);
+  const reason = neededIn(form, 'reason', 'a waiver requires a reason');
+  const ticket = neededIn(form, 'ticket', 'a waiver requires a ticket');
+  const { requests } = await requestsIn(site, environment);
+  const waiting = requests.filter(
+    ({ state, requester }) => state === 'waiting' && requester === visitor.person,
+  );
+  if (waiting.some((one) => one.rule === rule && one.object === object))
+    throw new UiError(
+      'UI_CONFLICT',
+      'you have already asked for this waiver',
+      'wait for its approval, or revoke it on its page and ask again',
+    );
+  const expires = new Date(time.getTime() + days * 86_400_000).toISOString();
+  return {
+    draft: waiverDraft({ rule, object, reason, ticket, expires }, frame, severity),
+    title: `request to waive ${rule}`,
+    address: ADDRESSES.newWaiver(environment, { rule, object: finding.object, decision }),
+    fields: { covers, days: String(days), reason, ticket },
+    faultIn: ({ signed }, own) => (revocationsOf(signed)(own) ? 'it was revoked' : undefined),
+  };
+};
+
+/** Whether a statement is an approval or rejection of a set that its signer can still revoke here. */
+export const isRevocable = (signed: Signed, gathered: Gathered, { person }: Visit['visitor']): boolean =>
+  (signed.kind === 'approval' || signed.kind === 'rejection') &&
+  signed.statement.subject[0]?.name === 'set.txt' &&
+  signed.person === person &&
+  !revocationsOf(gathered.signed)(signed);
+
+export const revocationPlan: Planner = async (site, visit, time) => {
+  const { signed, gathered } = await statementAt(site, visit);
+  const { environment } = signed.statement.predicate;
+  refuseIf(loginRefusal(site, visit.visitor, environment, 'approval'));
+  if (!isRevocable(signed, gathered, visit.visitor))
+    throw new UiError(
+      'UI_CONFLICT',
+      'this page revokes only your own approvals and rejections, and each only once',
+      'use countersign revoke for other statements',
+    );
+  const comment = neededIn(visit.form, 'comment', 'a revocation requires a reason');
+  return {
+    ...revoking(signed, comment, frameOf(site, environment, time)),
+    title: `revocation of your ${signed.kind}`,
+    address: ADDRESSES.statement(environment, signed.id, signed.person),
+    fields: { comment },
+  };
+};
