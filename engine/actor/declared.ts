@@ -22,7 +22,7 @@ export const usersOf = ({ users, tools = [] }: Deliverer): readonly string[] =>
   users ?? tools.filter(isGitopsTool).flatMap((tool) => STANDARD_USERS[tool]);
 
 /** An entry that is limited to some environments does not apply to a request without an environment. */
-const appliesIn = ({ environments }: Deliverer | Derived, environment: string | undefined): boolean =>
+export const appliesIn = ({ environments }: Deliverer | Derived, environment: string | undefined): boolean =>
   environments === undefined || (environment !== undefined && environments.includes(environment));
 
 /** The deliverers of an environment that name the user or one of its groups. */

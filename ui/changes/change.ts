@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assembles a change from its checks, its approvals and its fate.
 import { isLarge } from '../../engine/record/listing.ts';
+import { recordOf } from '../records/index.ts';
 import type { Change, Stage, Step } from '../site/index.ts';
 import { fateOf } from './fate.ts';
 import { firstTimeOf, latestOf, releaseOf } from './history.ts';
@@ -30,7 +31,8 @@ export async function changeOf(reading: Reading, set: string): Promise<Change | 
   const approvals = release === undefined ? now : approvalsAtRelease(release.decision, now);
   // Somebody who checks a released set again has not asked for it, and does not rename it.
   const named = release ?? latest;
-  const { indexed, decision } = named;
+  const { decision } = named;
+  const { project, group, team } = named.indexed ?? recordOf(reading.site, named.statement);
   const { application } = decision.scope;
   const [since, requester] = [stamp(firstTimeOf(reading, latest)), decision.requester?.id];
   const checked: Step = {
@@ -39,15 +41,14 @@ export async function changeOf(reading: Reading, set: string): Promise<Change | 
     time: since,
     ...(requester && { by: requester }),
   };
-  const project = indexed?.project ?? application;
   return {
     environment: reading.environment,
     set,
     name: nameOf(named),
     ...(application !== undefined && { application }),
     ...(project !== undefined && { project }),
-    ...(indexed?.group !== undefined && { group: indexed.group }),
-    ...(indexed?.team !== undefined && { team: indexed.team }),
+    ...(group !== undefined && { group }),
+    ...(team !== undefined && { team }),
     ...(requester !== undefined && { requester }),
     decision: latest.decision.id,
     ...(latest.indexed && { entry: latest.indexed.entry }),

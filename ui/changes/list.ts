@@ -61,7 +61,6 @@ export async function listChanges(
   const cursor = cursorOf(query.before);
   const bundles = [...(await views.published())]
     .flatMap(([environment, { verified }]) => (sees(query.scope, environment) ? verified : []))
-    .filter(({ application }) => query.project === undefined || application === query.project)
     .map((set) => ({ set, place: placeOf(set) }))
     .filter(({ place }) => cursor.place === undefined || place < cursor.place)
     .sort((a, b) => (a.place < b.place ? -1 : 1));
@@ -94,6 +93,8 @@ export async function listChanges(
     known.set(ref.environment, view);
     const change = mayBe(ref, query.stage) && isLatest(view, ref) ? await view.change(ref.set) : undefined;
     if (change === undefined || (query.stage ?? change.stage) !== change.stage) continue;
+    // The index has filtered the checks of the ledger. The project of a bundle is only in its record.
+    if (ref.published !== undefined && (query.project ?? change.project) !== change.project) continue;
     if (changes.length === query.limit) return { changes, next };
     changes.push(change);
   }

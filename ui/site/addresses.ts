@@ -40,6 +40,12 @@ export const ADDRESSES = {
     environment === undefined ? '/ui/deployments' : `/ui/deployments/${encoded(environment)}`,
   change: (environment: string, set: string) =>
     `/ui/deployments/${encoded(environment)}/changes/${encoded(set)}`,
+  workloads: (environment: string) => `/ui/deployments/${encoded(environment)}/workloads`,
+  /** @param id `<group>/<Kind>/<namespace>/<name>` */
+  workload: (environment: string, id: string) =>
+    `/ui/deployments/${encoded(environment)}/workloads/${id.split('/').slice(1).map(encoded).join('/')}`,
+  log: (environment: string, namespace: string, pod: string) =>
+    `/ui/deployments/${encoded(environment)}/logs/${encoded(namespace)}/${encoded(pod)}`,
   decisions: (query?: DecisionsQuery) => withQuery('/ui/decisions', query),
   decision: (id: string) => `/ui/decisions/${encoded(id)}`,
   approvals: () => '/ui/approvals',

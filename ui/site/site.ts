@@ -39,7 +39,7 @@ export interface Sources {
   readonly policies?: readonly string[];
   /** Absent if no cluster is configured. */
   readonly cluster?: ClusterApi;
-  /** The value of `--cluster`. */
+  /** The value of `--cluster`. An environment that names another cluster has no workloads and no logs on this site. */
   readonly clusterName?: string;
 }
 

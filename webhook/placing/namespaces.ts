@@ -39,7 +39,7 @@ export function namesIn(configMap: unknown): readonly string[] | undefined {
 }
 
 /** A source that asks the API server each time. `read` resolves with undefined for a missing object. */
-function asking(read: (path: string) => Promise<unknown>): NamespaceSource {
+export function asking(read: (path: string) => Promise<unknown>): NamespaceSource {
   return {
     labels: async (namespace) => {
       const object = await read(`/api/v1/namespaces/${encodeURIComponent(namespace)}`);

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the changes that each workload of an environment should match.
+import { isProtected } from '../../engine/context/delivery.ts';
+import type { Environment } from '../../engine/context/project.ts';
+import { GONE } from '../../engine/delivery/events.ts';
+import { isWorkload } from '../../engine/delivery/ids.ts';
+import { openRecent } from '../changes/index.ts';
+import type { Change, Site } from '../site/index.ts';
+
+/** A version of a workload in a change. */
+export interface ApprovedVersion {
+  readonly change: Change;
+  readonly digest: string;
+}
+
+/** The approved versions of the workloads of an environment. */
+export interface Approved {
+  /** Why nothing can be said about the environment. */
+  readonly unknown?: string;
+  /** Whether sets in force decide. Otherwise these are only the latest releases, and a workload need not have one. */
+  readonly isInForce: boolean;
+  /** By id. An empty list stands for a set in force whose record is not known here. */
+  readonly versions: ReadonlyMap<string, readonly ApprovedVersion[]>;
+}
+
+const MOST_APPLICATIONS = 1_000;
+/** The index is always some records behind a busy ledger. */
+const MOST_BEHIND = 1_000;
+
+/** Returns the function that finds the approved versions. It rejects with {AttestError} LEDGER_* */
+export function openApproved(site: Site) {
+  const listings = openRecent<readonly (readonly [id: string, digest: string])[]>(20_000);
+
+  async function versionsIn(changes: readonly Change[]): Promise<Map<string, ApprovedVersion[]>> {
+    const versions = new Map<string, ApprovedVersion[]>();
+    for (const change of changes) {
+      const objects = listings.get(change.set) ?? (await site.changes.detailOf(change))?.objects;
+      const workloads = [...(objects ?? [])].filter(([id]) => isWorkload(id));
+      if (objects !== undefined) listings.set(change.set, workloads, 1 + workloads.length);
+      for (const [id, digest] of workloads)
+        versions.set(id, [...(versions.get(id) ?? []), { change, digest }]);
+    }
+    return versions;
+  }
+
+  async function released(name: string): Promise<Approved> {
+    const changes = new Map<string, Change>();
+    for (const { set = '' } of site.records.lastAllowed(name).slice(0, MOST_APPLICATIONS)) {
+      const change = await site.changes.find(name, set);
+      if (change?.way.some(({ step }) => step === 'released')) changes.set(set, change);
+    }
+    const running = await site.changes.running(name);
+    const others = [...changes.values()].filter(({ set }) => !running.some((one) => one.set === set));
+    return { isInForce: false, versions: await versionsIn([...running, ...others]) };
+  }
+
+  async function inForce(name: string, uid: string | undefined): Promise<Approved> {
+    const isHere = (cluster: { readonly uid?: string; readonly name?: string }): boolean =>
+      uid !== undefined && cluster.uid !== undefined
+        ? cluster.uid === uid
+        : cluster.name === site.clusterName;
+    const timeline = (await site.changes.timelines(name)).find(({ cluster }) => isHere(cluster))?.timeline;
+    if (timeline === undefined || timeline.started.size === 0)
+      return { isInForce: true, versions: new Map(), unknown: 'no approved set has started in this cluster' };
+    const known = await versionsIn(await site.changes.running(name));
+    const claims = [...timeline.claims].filter(([id, { digest }]) => isWorkload(id) && digest !== GONE);
+    const versions = claims.map(
+      ([id, { digest }]) => [id, (known.get(id) ?? []).filter((one) => one.digest === digest)] as const,
+    );
+    return { isInForce: true, versions: new Map(versions) };
+  }
+
+  /** @param uid the uid of the cluster's namespace kube-system */
+  return async (environment: Environment, uid: string | undefined): Promise<Approved> => {
+    const { done, total, trouble } = site.records.progress();
+    if (trouble !== undefined || total - done > MOST_BEHIND)
+      return { isInForce: false, versions: new Map(), unknown: 'the ledger has not been read completely' };
+    return isProtected(environment) ? inForce(environment.name, uid) : released(environment.name);
+  };
+}

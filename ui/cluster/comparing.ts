@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+// Compares a stored workload with its approved version, by the code that the webhook uses.
+import { appliesIn } from '../../engine/actor/declared.ts';
+import { compareContent, expectObjects, foreignImages, marksOf } from '../../engine/content/index.ts';
+import type { Mutations } from '../../engine/context/delivery.ts';
+import type { Environment } from '../../engine/context/project.ts';
+import { plural } from '../../pages/report/words.ts';
+import { imageText, openRecent } from '../changes/index.ts';
+import type { Change, Site } from '../site/index.ts';
+import type { Approved, ApprovedVersion } from './approved.ts';
+import type { Match } from './state.ts';
+import type { LiveWorkload } from './workloads.ts';
+
+const MOST_PATHS = 20;
+
+/** The stored object does not say who wrote it, so the marks of every tool and the mutations of every deliverer are allowed. */
+function mutationsIn(site: Site, environment: Environment): readonly Mutations[] {
+  const deliverers = (site.found()?.project.deliverers ?? []).filter((one) =>
+    appliesIn(one, environment.name),
+  );
+  const stated = [environment, ...deliverers].flatMap(({ mutations }) => mutations ?? []);
+  return [marksOf(['flux', 'argo-cd', 'helm', 'kubectl']), ...stated];
+}
+
+const about = ({ set, name }: Change): Pick<Match, 'change'> => ({ change: { set, name } });
+
+function byImages(
+  { object }: LiveWorkload,
+  versions: readonly ApprovedVersion[],
+  mutations: readonly Mutations[],
+): Match {
+  const results = versions.map(({ change }) => ({
+    change,
+    foreign: foreignImages(object.value, new Set(change.images), mutations),
+  }));
+  const result = results.find(({ foreign }) => foreign.length === 0) ?? results[0];
+  if (result === undefined)
+    return { state: 'unknown', text: 'The record of its approved set is not known here.' };
+  const { change, foreign } = result;
+  if (foreign.length === 0)
+    return { state: 'images', text: 'Its other fields were not compared.', ...about(change) };
+  const text = `The change does not list ${foreign.map(({ ref }) => imageText(ref)).join(', ')}.`;
+  return { state: 'differs', text, paths: foreign.map(({ path }) => path), ...about(change) };
+}
+
+function withoutVersion({ controller }: LiveWorkload, { isInForce }: Approved): Match {
+  if (controller !== undefined)
+    return { state: 'derived', text: `It is made by its owner, of the kind ${controller}.` };
+  return isInForce
+    ? { state: 'differs', text: 'No set in force has this workload.' }
+    : { state: 'unknown', text: 'No released change in this ledger has this workload.' };
+}
+
+/** Returns the function that compares a workload. It rejects with {EngineError} TOOLCHAIN_* */
+export function openComparing(site: Site) {
+  const compared = openRecent<readonly string[]>(10_000);
+  /** The workloads of a set are listed in a row, so its bundle is fetched once for all of them. */
+  let last: { readonly set: string; readonly objects: ReadonlyMap<string, Uint8Array> } | undefined;
+
+  /** Undefined if no record source has the bundle. */
+  async function differingPaths(
+    live: LiveWorkload,
+    { change, digest }: ApprovedVersion,
+    environment: Environment,
+  ) {
+    const key = `${live.version} ${digest} ${site.found()?.project.digest}`;
+    const known = compared.get(key);
+    if (known !== undefined) return known;
+    const objects = last?.set === change.set ? last.objects : await site.changes.objectsOf(change);
+    const json = objects?.get(live.id);
+    if (objects === undefined || json === undefined) return undefined;
+    last = { set: change.set, objects };
+    const [expected] = await expectObjects([json], {
+      toolchain: site.installation.toolchain,
+      kubernetes: environment.kubernetes,
+    });
+    if (expected === undefined) return undefined;
+    const { differences } = compareContent(expected, {
+      given: live.object,
+      mutations: mutationsIn(site, environment),
+    });
+    // Autoscalers change the number of replicas without a record.
+    const paths = differences.map(({ path }) => path).filter((path) => path !== '/spec/replicas');
+    compared.set(key, paths, 1 + paths.length);
+    return paths;
+  }
+
+  async function byContent(
+    live: LiveWorkload,
+    version: ApprovedVersion,
+    environment: Environment,
+  ): Promise<Match | undefined> {
+    // The defaults of a custom kind are in its definition, which the pages do not read.
+    const paths = live.id.startsWith('argoproj.io/')
+      ? undefined
+      : await differingPaths(live, version, environment);
+    if (paths === undefined) return undefined;
+    if (paths.length === 0)
+      return { state: 'same', text: 'All its fields were compared.', ...about(version.change) };
+    const text = `It differs from the approved version in ${plural(paths.length, 'field')}.`;
+    return { state: 'differs', text, paths: paths.slice(0, MOST_PATHS), ...about(version.change) };
+  }
+
+  return async (live: LiveWorkload, approved: Approved, environment: Environment): Promise<Match> => {
+    if (approved.unknown !== undefined)
+      return { state: 'unknown', text: `Nothing was compared: ${approved.unknown}.` };
+    const all = approved.versions.get(live.id);
+    if (all === undefined) return withoutVersion(live, approved);
+    const versions = all.filter(({ change }) => change.stage !== 'revoked');
+    const [version] = versions;
+    if (version === undefined && all[0] !== undefined)
+      return { state: 'differs', text: 'The release of its change was revoked.', ...about(all[0].change) };
+    const match =
+      (approved.isInForce && version ? await byContent(live, version, environment) : undefined) ??
+      byImages(live, versions, mutationsIn(site, environment));
+    if (!live.hasOldPods || match.state === 'differs' || match.state === 'unknown') return match;
+    return {
+      ...match,
+      state: 'unknown',
+      text: 'Its template matches, but pods of an earlier version may still run.',
+    };
+  };
+}

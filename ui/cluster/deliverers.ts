@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// The objects of Flux and Argo CD. Most live in flux-system or argocd, and deploy to other namespaces.
+import { at, listAt, type Members, textAt } from '../../attest/members.ts';
+import type { Environment } from '../../engine/context/project.ts';
+import { partsOf } from '../../engine/delivery/ids.ts';
+import { otherClusterOf, resourcesOf, revisionsIn } from '../../engine/gitops/application.ts';
+import { idFor, namespaceIn, type Resource } from './listing.ts';
+import type { Deliverer } from './state.ts';
+import { argoCdSync, fluxSync } from './sync.ts';
+
+export const DELIVERERS: readonly Resource[] = [
+  {
+    apiVersion: 'kustomize.toolkit.fluxcd.io/v1',
+    kind: 'Kustomization',
+    plural: 'kustomizations',
+    isCustom: true,
+  },
+  { apiVersion: 'helm.toolkit.fluxcd.io/v2', kind: 'HelmRelease', plural: 'helmreleases', isCustom: true },
+  { apiVersion: 'argoproj.io/v1alpha1', kind: 'Application', plural: 'applications', isCustom: true },
+];
+
+export interface LiveDeliverer extends Omit<Deliverer, 'targets'> {
+  /** The namespaces of this cluster that it deploys to. */
+  readonly namespaces: readonly string[];
+}
+
+function fluxNamespaces(object: Members): readonly string[] {
+  if (at(object, 'spec', 'kubeConfig') !== undefined) return [];
+  // An entry of the inventory is `<namespace>_<name>_<group>_<Kind>`.
+  const applied = listAt(object, 'status', 'inventory', 'entries').map(
+    (one) => textAt(one, 'id')?.split('_')[0] ?? '',
+  );
+  const stated = textAt(object, 'spec', 'targetNamespace');
+  return [
+    ...applied,
+    ...(stated !== undefined || applied.length === 0 ? [stated ?? namespaceIn(object)] : []),
+  ];
+}
+
+const argoCdNamespaces = (object: Members, environments: readonly Environment[]): readonly string[] =>
+  otherClusterOf(object, { environments }) === undefined
+    ? [
+        textAt(object, 'spec', 'destination', 'namespace') ?? '',
+        ...resourcesOf(object).map((id) => partsOf(id).namespace),
+      ]
+    : [];
+
+/** @param environments the environments of this cluster */
+export function delivererFrom(object: Members, environments: readonly Environment[]): LiveDeliverer {
+  const status = object['status'];
+  const isArgoCd = object['kind'] === 'Application';
+  const namespaces = isArgoCd ? argoCdNamespaces(object, environments) : fluxNamespaces(object);
+  return {
+    id: idFor(object),
+    ...(isArgoCd ? argoCdSync(object) : fluxSync(object)),
+    revision: isArgoCd
+      ? revisionsIn(at(status, 'sync'))[0]
+      : (textAt(status, 'lastAppliedRevision') ?? textAt(listAt(status, 'history')[0], 'chartVersion')),
+    namespaces: [...new Set(namespaces)].filter((name) => name !== ''),
+  };
+}

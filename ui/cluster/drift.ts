@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sums up whether an environment runs as it was approved.
+import { type Html, mark, plural } from '../../pages/parts/index.ts';
+import type { Site } from '../site/index.ts';
+import type { Match } from './state.ts';
+import { type ClusterView, viewOf } from './watcher.ts';
+
+export interface Drift {
+  /** `same` only if every workload was compared and matches. */
+  readonly state: 'same' | 'differs' | 'unknown';
+  /** The state in a sentence. */
+  readonly text: string;
+  readonly differing: number;
+  readonly workloads: number;
+}
+
+export function driftIn(view: ClusterView): Drift {
+  if (view.kind !== 'read') return { state: 'unknown', text: view.text, differing: 0, workloads: 0 };
+  const own = view.state.workloads.filter(({ match }) => match.state !== 'derived');
+  const count = (state: Match['state']): number => own.filter(({ match }) => match.state === state).length;
+  const [differing, all] = [count('differs'), plural(own.length, 'workload')];
+  const drift = (state: Drift['state'], text: string): Drift => ({
+    state,
+    text,
+    differing,
+    workloads: own.length,
+  });
+  const trouble = view.state.troubles.find(({ about }) => about === 'workloads');
+  if (differing > 0)
+    return drift('differs', `${differing} of ${all} ${differing === 1 ? 'is' : 'are'} not as approved.`);
+  if (trouble !== undefined) return drift('unknown', `Some workloads cannot be read: ${trouble.text}.`);
+  if (own.length === 0) return drift('unknown', 'The cluster has no workload of this environment.');
+  if (count('unknown') > 0)
+    return drift('unknown', `${count('unknown')} of ${all} cannot be confirmed as approved.`);
+  const subject = own.length === 1 ? 'The workload runs' : `All ${all} run`;
+  return drift(
+    'same',
+    count('images') === 0 ? `${subject} as approved.` : `${subject} with approved images.`,
+  );
+}
+
+/** Whether the workloads of an environment are the approved ones. It never waits longer than 40 ms, and never rejects. */
+export const driftOf = async (site: Site, environment: string): Promise<Drift> =>
+  driftIn(await viewOf(site, environment));
+
+const MARKS = { same: 'allow', differs: 'warn', unknown: 'error' } as const;
+
+/** A drift as a mark with its sentence. */
+export const driftMark = ({ state, text }: Drift): Html => mark(MARKS[state], text);

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+import { at, listAt, type Members, textAt } from '../../attest/members.ts';
+import { parseJson } from '../../attest/parse.ts';
+import type { AdmittedObject } from '../../engine/actor/request.ts';
+import { type ClaimedSource, sourceOf } from '../../engine/actor/tools.ts';
+import { idOf, imagesOf } from '../../engine/manifest/index.ts';
+import { idFor, numberAt, type Resource } from './listing.ts';
+import { controllerOf } from './pods.ts';
+import type { Workload } from './state.ts';
+
+export const WORKLOADS: readonly Resource[] = [
+  { apiVersion: 'apps/v1', kind: 'Deployment', plural: 'deployments' },
+  { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' },
+  { apiVersion: 'apps/v1', kind: 'DaemonSet', plural: 'daemonsets' },
+  { apiVersion: 'batch/v1', kind: 'CronJob', plural: 'cronjobs' },
+  { apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', plural: 'rollouts', isCustom: true },
+];
+
+/** A workload with its manifest, which is dropped after the comparison. */
+export interface LiveWorkload extends Omit<Workload, 'match' | 'pods'> {
+  readonly object: AdmittedObject;
+  /** Changes with each write of the object. */
+  readonly version: string;
+  /** Whether pods of an earlier template may still run. */
+  readonly hasOldPods: boolean;
+  /** The kind of the object that controls it. */
+  readonly controller: string | undefined;
+  readonly source: ClaimedSource | undefined;
+}
+
+function countsOf(object: Members) {
+  const count = (name: string): number => numberAt(object, 'status', name) ?? 0;
+  if (object['kind'] === 'DaemonSet') {
+    const [wanted, all] = [count('desiredNumberScheduled'), count('currentNumberScheduled')];
+    return { wanted, all, ready: count('numberReady'), updated: count('updatedNumberScheduled') };
+  }
+  const wanted = numberAt(object, 'spec', 'replicas') ?? 1;
+  return { wanted, all: count('replicas'), ready: count('readyReplicas'), updated: count('updatedReplicas') };
+}
+
+/** A rollout has passed its deadline, or its pods cannot be created. */
+const hasFailed = (object: Members): boolean =>
+  at(object, 'status', 'phase') === 'Degraded' ||
+  listAt(object, 'status', 'conditions').some(
+    (one) =>
+      at(one, 'reason') === 'ProgressDeadlineExceeded' ||
+      (at(one, 'type') === 'ReplicaFailure' && at(one, 'status') === 'True'),
+  );
+
+function stateOf(object: Members): Pick<LiveWorkload, 'health' | 'replicas' | 'hasOldPods'> {
+  if (object['kind'] === 'CronJob')
+    return {
+      health: at(object, 'spec', 'suspend') === true ? 'stopped' : 'scheduled',
+      replicas: undefined,
+      hasOldPods: false,
+    };
+  const { wanted, all, ready, updated } = countsOf(object);
+  // A Rollout states its observed generation as text.
+  const isObserved =
+    String(at(object, 'status', 'observedGeneration')) === String(at(object, 'metadata', 'generation'));
+  const hasOldPods = updated < all || (!isObserved && all > 0);
+  const rest = { replicas: { wanted, ready }, hasOldPods };
+  if (hasFailed(object)) return { ...rest, health: 'failed' };
+  if (hasOldPods || !isObserved) return { ...rest, health: 'updating' };
+  if (ready < wanted) return { ...rest, health: 'unready' };
+  return { ...rest, health: wanted === 0 ? 'stopped' : 'ready' };
+}
+
+export function workloadFrom(object: Members): LiveWorkload {
+  const { managedFields: _, ...metadata } = Object(object['metadata']);
+  const text = JSON.stringify({ ...object, metadata, status: undefined });
+  const admitted: AdmittedObject = { json: Buffer.from(text), value: parseJson(text) };
+  const { value } = admitted;
+  return {
+    id: idFor(object),
+    ...stateOf(object),
+    images: [...new Set(imagesOf({ id: idOf(value), value }).map(({ ref }) => ref))],
+    object: admitted,
+    version: `${textAt(metadata, 'uid')} ${textAt(metadata, 'resourceVersion')}`,
+    controller: textAt(controllerOf(object), 'kind'),
+    source: sourceOf(object, ['flux']),
+  };
+}
