@@ -74,6 +74,8 @@ const THREADS = {
   site_worker: 'ui/server/site_worker.ts',
   diff_worker: 'ui/diff/diff_worker.ts',
   explain_worker: 'ui/decisions/explain_worker.ts',
+  rules_worker: 'ui/policies/rules_worker.ts',
+  replay_worker: 'ui/policies/replay_worker.ts',
 };
 
 /** Embeds a large table as JSON text. Parsing it is several times as fast as evaluating an object literal. */

@@ -4,6 +4,7 @@
 import { approvalsSection } from './approvals/index.ts';
 import { decisionsSection } from './decisions/index.ts';
 import { liveSection } from './live/index.ts';
+import { policiesSection } from './policies/index.ts';
 import type { Section, Site } from './site/index.ts';
 
 // biome-ignore format: one row for each section
@@ -11,6 +12,7 @@ const SECTIONS: readonly ((site: Site) => Section)[] = [
   liveSection,
   approvalsSection,
   decisionsSection,
+  policiesSection,
 ];
 
 export const sectionsOf = (site: Site): readonly Section[] => SECTIONS.map((open) => open(site));

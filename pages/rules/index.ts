@@ -11,7 +11,8 @@ export interface SitePage {
   readonly markdown: string;
 }
 
-const STYLE = `
+/** The rules for text from Markdown, in an element of the class `prose`. */
+export const PROSE_STYLE = `
 .prose { max-width: 56rem; padding-top: 1.5rem; overflow-wrap: break-word; } .prose > * + * { margin-top: .75rem; } .prose h2 { margin-top: 2rem; }
 .prose ul, .prose ol { list-style: revert; padding-left: 1.5rem; } .prose h1 code { font: inherit; }
 .prose table { width: 100%; border-collapse: collapse; } .prose th { color: var(--quiet); font-weight: 400; }
@@ -28,7 +29,7 @@ export function sitePageOf({ name, title, markdown }: SitePage, site: readonly S
   return pageOf({
     title,
     kind: 'Rules',
-    style: STYLE,
+    style: PROSE_STYLE,
     main: html`<div class="prose">${back}${markdownPart(markdown, target)}</div>`,
     foot: html`Written from the rules by <code>countersign policy doc</code>.`,
   });

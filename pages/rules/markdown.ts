@@ -6,9 +6,19 @@ import { html, type Part } from '../html.ts';
 /** Returns the address for a link. Without an address, only the text of the link is shown. */
 export type LinkTarget = (written: string) => string | undefined;
 
-/** HTML inside the Markdown is shown as text, and a picture as its description. */
-export const markdownPart = (markdown: string, target: LinkTarget): Part =>
-  partsOf(Lexer.lex(markdown), target);
+/**
+ * HTML inside the Markdown is shown as text, and a picture as its description.
+ * @param topDepth the depth of the highest heading, for a text inside another page
+ */
+export function markdownPart(markdown: string, target: LinkTarget, topDepth = 1): Part {
+  const tokens = Lexer.lex(markdown).filter(isStandard);
+  return partsOf(
+    tokens.map((token) =>
+      token.type === 'heading' ? { ...token, depth: Math.max(token.depth, topDepth) } : token,
+    ),
+    target,
+  );
+}
 
 /** Only extensions of `marked` make other tokens, and none is installed. */
 const isStandard = (_token: Token): _token is MarkedToken => true;

@@ -9,7 +9,7 @@ import type { Replay } from './report.ts';
 import { type PolicyShelf, policyShelf } from './shelf.ts';
 
 export interface ReplaySetting {
-  readonly inputs: KeptInputs;
+  readonly inputs: Pick<KeptInputs, 'get'>;
   readonly builtins: BuiltinServer;
   /** Absent: the recorded policies decide again. */
   readonly instead: FindInstead | undefined;

@@ -6,7 +6,10 @@ import type { BuiltinServer } from '../../engine/rego/index.ts';
 import { readPolicy } from '../../engine/replay/policy.ts';
 
 /** Returns the policies that made a decision; undefined if one of them was not kept. */
-export type PolicyShelf = (decision: DecisionPredicate, inputs: KeptInputs) => readonly Policy[] | undefined;
+export type PolicyShelf = (
+  decision: DecisionPredicate,
+  inputs: Pick<KeptInputs, 'get'>,
+) => readonly Policy[] | undefined;
 
 /**
  * Loads kept policies by their digests, each one once, and never from the cache of compiled policies.
@@ -14,7 +17,7 @@ export type PolicyShelf = (decision: DecisionPredicate, inputs: KeptInputs) => r
  */
 export function policyShelf(builtins: BuiltinServer, most = Number.POSITIVE_INFINITY): PolicyShelf {
   const loaded = new Map<string, Policy>();
-  const load = (digest: string, inputs: KeptInputs): Policy | undefined => {
+  const load = (digest: string, inputs: Pick<KeptInputs, 'get'>): Policy | undefined => {
     const there = loaded.get(digest);
     if (there !== undefined) return there;
     const bytes = inputs.get('policy', digest);

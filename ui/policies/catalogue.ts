@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules that a visitor may see, and how each environment enforces them.
+import type { Environment } from '../../engine/context/project.ts';
+import { enforceOf, type Schedule } from '../../engine/decide/enforcement.ts';
+import { limitedBy } from '../../engine/decide/fail_on.ts';
+import { SEVERITIES, type Severity } from '../../engine/decide/finding.ts';
+import { FINDING_HELP } from '../../engine/error_help.ts';
+import { type Pack, type PackName, type Rule, readPack, severityIn } from '../../engine/policy/index.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { readRulePage, shippedCodes } from '../../project/policies/pages.ts';
+import { enforcementsOf } from '../../project/policies/settings.ts';
+import { pageOf } from '../../reports/rules/page.ts';
+import { stagesAt } from '../../reports/rules/schedule.ts';
+import { type ReadingThread, within } from '../diff/index.ts';
+import { environmentsOf } from '../records/index.ts';
+import type { Scope, Site } from '../site/index.ts';
+import { type OwnRules, policiesOf } from './own.ts';
+import { type PolicySetting, settingOf } from './setting.ts';
+
+/** A rule as the pages describe it. A rule without metadata has only its code. */
+export interface Described extends Pick<Rule, 'code' | 'controls' | 'effectiveOn' | 'isSeverityAssumed'> {
+  readonly title?: string;
+  readonly severity?: Severity | undefined;
+  readonly markdown?: string;
+  readonly origin: 'shipped' | 'own' | 'engine' | 'recorded';
+  /** The path of the user's policy. */
+  readonly policy?: string;
+}
+
+/** How one environment enforces a rule today. */
+export interface Applied extends Schedule {
+  readonly severity: Severity | undefined;
+  /** Set if only `failOn` makes the rule warn. */
+  readonly isBelowLimit: boolean;
+  readonly parameters: unknown;
+}
+
+export interface Catalogue {
+  /** The environments of the Project that the visitor sees, from the first to production. */
+  readonly environments: readonly Environment[];
+  /** The rules that apply in one of them. Without a Project these are the rules of the server. */
+  readonly rules: readonly Described[];
+  /** Why the user's own rules are missing. */
+  readonly lack: string | undefined;
+  /** Also finds a rule that applies nowhere. */
+  describe(code: string): Described | undefined;
+  /** Undefined if the rule does not apply there. */
+  appliedIn(environment: Environment, rule: Described): Applied | undefined;
+  packOf(name: PackName): Pack;
+}
+
+const WAIT_MS = 3000;
+
+export const STILL_READING = 'they are still being read';
+
+/** Returns the function that lists the rules of a scope. Shipped files are read once. */
+export function openCatalogue(
+  site: Site,
+  reading: ReadingThread<PolicySetting, OwnRules>,
+): (scope: Scope) => Promise<Catalogue> {
+  const { installation } = site;
+  const tools = { installation, reader: openYamlReader(installation.toolchain) };
+  const packs = new Map<string, Pack>();
+  const packOf = ({ name, version = 1 }: PackName): Pack => {
+    const pack =
+      packs.get(`${name}@${version}`) ?? readPack(installation.policies, { name, version }, tools.reader);
+    packs.set(`${name}@${version}`, pack);
+    return pack;
+  };
+  let builtIn: ReadonlyMap<string, Described> | undefined;
+  let last: { readonly key: string; readonly rules: OwnRules } | undefined;
+
+  /** The last reading is used while a new one runs. */
+  async function ownRules(): Promise<OwnRules> {
+    const setting = settingOf(site);
+    if (policiesOf(setting).length === 0) return [];
+    const key = setting.found?.project.digest ?? '';
+    const next = reading
+      .ask(key, () => setting)
+      .then((rules) => {
+        last = { key, rules };
+        return rules;
+      });
+    return last?.key === key ? last.rules : ((await within(WAIT_MS, next)) ?? STILL_READING);
+  }
+
+  return async (scope) => {
+    builtIn ??= builtInRules(installation.policies);
+    const project = site.found()?.project;
+    const environments = environmentsOf(site, scope).flatMap(
+      (name) => project?.environments.find((one) => one.name === name) ?? [],
+    );
+    const isEverywhere = (project?.environments.length ?? 0) === 0 && scope === 'all';
+    const read = environments.length > 0 || isEverywhere ? await ownRules() : [];
+    const own = (typeof read === 'string' ? [] : read).map(
+      (one): Described => ({ ...one.rule, origin: 'own', policy: one.policy, markdown: pageOf(one) }),
+    );
+    const all = new Map([...builtIn, ...own.map((rule) => [rule.code, rule] as const)]);
+    const names = environments.flatMap((one): readonly PackName[] => one.packs ?? []);
+    const byDefault = isEverywhere && (site.policies ?? []).length === 0 ? [{ name: 'baseline' }] : [];
+    const codes = new Set([
+      ...[...names, ...byDefault].flatMap((name) => packOf(name).rules),
+      ...own.map(({ code }) => code),
+    ]);
+    const enforcements = new Map(environments.map((one) => [one, enforcementsOf(one, tools)]));
+    return {
+      environments,
+      rules: [...codes].sort().flatMap((code) => all.get(code) ?? []),
+      lack: typeof read === 'string' ? read : undefined,
+      describe: (code) => all.get(code),
+      packOf,
+      appliedIn(environment, rule) {
+        const { code, origin } = rule;
+        const listed = (environment.packs ?? []).map(packOf);
+        if (origin !== 'own' && !listed.some(({ rules }) => rules.includes(code))) return undefined;
+        const severity = rule.severity && severityIn(listed, { code, severity: rule.severity });
+        const stages = stagesAt(
+          enforceOf(enforcements.get(environment) ?? {}, code),
+          rule.effectiveOn,
+          site.host.now(),
+        );
+        const isBelowLimit =
+          stages.mode !== 'audit' &&
+          limitedBy(environment.failOn, 'fail', rule.isSeverityAssumed ? undefined : severity) !== 'fail';
+        const parameters = [...(environment.packs ?? []), ...(project?.policies ?? [])]
+          .map((one) => one.parameters?.[code])
+          .findLast((one) => one !== undefined);
+        return { ...(isBelowLimit ? { mode: 'warn' } : stages), severity, isBelowLimit, parameters };
+      },
+    };
+  };
+}
+
+/** The shipped rules by their pages, and the findings of the engine by their help. */
+function builtInRules(folder: string): ReadonlyMap<string, Described> {
+  const engine = Object.entries(FINDING_HELP).map(
+    ([code, { cause, cure }]): Described => ({
+      code,
+      origin: 'engine',
+      controls: [],
+      markdown: `${cause}\n\n## Fix\n\n${cure}`,
+    }),
+  );
+  const shipped = shippedCodes(folder)
+    .flatMap((code) => readRulePage(folder, code) ?? [])
+    .map(({ code, title, severity, markdown }): Described => {
+      const controls =
+        /\*\*Controls\*\* (.+)$/m
+          .exec(markdown)?.[1]
+          ?.split(', ')
+          .filter((one) => one.includes(':')) ?? [];
+      return {
+        code,
+        title,
+        markdown,
+        controls,
+        severity: SEVERITIES.find((one) => one === severity),
+        origin: 'shipped',
+      };
+    });
+  return new Map([...engine, ...shipped].map((rule) => [rule.code, rule]));
+}
+
+/** A rule that only records name, such as one that a pipeline added with `--policy`. */
+export const recordedRule = (code: string): Described => ({ code, origin: 'recorded', controls: [] });

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+// The list of rules: where each one is enforced, and how often it fired.
+import { APPROVAL_RULE } from '../../engine/people/index.ts';
+import {
+  type Column,
+  emptyPart,
+  headline,
+  html,
+  type Part,
+  plural,
+  section,
+  sparkPart,
+  type Table,
+  tableOf,
+  tablePart,
+  tabsPart,
+} from '../../pages/parts/index.ts';
+import {
+  ADDRESSES,
+  type Counted,
+  narrowed,
+  notFound,
+  type Reply,
+  type Scope,
+  type Site,
+  textIn,
+  UiError,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { type Catalogue, type Described, recordedRule, STILL_READING } from './catalogue.ts';
+import { countCell, DAYS, lackPart, modeCell, periodOf, replayAddress, severityCell } from './parts.ts';
+
+interface Row extends Pick<Counted, 'denied' | 'warned' | 'waived'> {
+  readonly rule: Described;
+  /** The decisions of each day in which the rule fired. */
+  readonly trend: readonly number[];
+}
+
+/** With more environments, the table would be too wide. Each environment then has its own tab. */
+const MOST_COLUMNS = 4;
+
+/** Whether counts from the index can be shown as complete. A busy server is always a few records ahead. */
+export function isCounted({ records }: Pick<Site, 'records'>): boolean {
+  const { done, total } = records.progress();
+  return total - done < 50;
+}
+
+function rowsOf(site: Site, scope: Scope, catalogue: Catalogue): readonly Row[] {
+  const { dates, from } = periodOf(site.host.now());
+  const counted = Map.groupBy(
+    site.records.count({ scope, from }, ['rule', 'day']),
+    ({ keys }) => keys.rule ?? '',
+  );
+  // Waiting for approvals is the normal way of a change, and not a rule that fires.
+  const codes = new Set(
+    [...catalogue.rules.map(({ code }) => code), ...counted.keys()].filter((code) => code !== APPROVAL_RULE),
+  );
+  const rows = [...codes].map((code): Row => {
+    const days = counted.get(code) ?? [];
+    const sum = (of: (day: Counted) => number): number => days.reduce((all, day) => all + of(day), 0);
+    return {
+      rule: catalogue.describe(code) ?? recordedRule(code),
+      denied: sum(({ denied, errors }) => denied + errors),
+      warned: sum(({ warned }) => warned),
+      waived: sum(({ waived }) => waived),
+      trend: dates.map((date) => days.find(({ keys }) => keys.day === date)?.decisions ?? 0),
+    };
+  });
+  return rows.sort(
+    (a, b) =>
+      b.denied - a.denied ||
+      b.warned + b.waived - a.warned - a.waived ||
+      (a.rule.code < b.rule.code ? -1 : 1),
+  );
+}
+
+function tableFor(
+  label: string,
+  rows: readonly Row[],
+  catalogue: Catalogue,
+  counts: { readonly environment: string | undefined; readonly from: string } | undefined,
+): Table {
+  const { environments } = catalogue;
+  const isWide = environments.length > MOST_COLUMNS;
+  const modes = environments.map(
+    (environment): Column<Row> => ({
+      name: environment.name,
+      cell: ({ rule }) =>
+        rule.origin === 'engine'
+          ? 'built in'
+          : rule.origin === 'recorded'
+            ? undefined
+            : modeCell(catalogue.appliedIn(environment, rule)),
+      ...(isWide && { only: 'csv' }),
+    }),
+  );
+  const denying = ({ rule }: Row): string =>
+    `${environments.filter((one) => catalogue.appliedIn(one, rule)?.mode === 'deny').length} of ${environments.length}`;
+  const fired: readonly Column<Row>[] =
+    counts === undefined
+      ? []
+      : [
+          {
+            name: 'Denied',
+            isNumber: true,
+            cell: ({ rule, denied }) => countCell(denied, { ...counts, rule: rule.code }),
+          },
+          {
+            name: 'Warned',
+            isNumber: true,
+            cell: ({ rule, warned }) => countCell(warned, { ...counts, rule: rule.code }),
+          },
+          {
+            name: 'Waived',
+            isNumber: true,
+            cell: ({ rule, waived }) => countCell(waived, { ...counts, rule: rule.code }),
+          },
+          {
+            name: `${DAYS} days`,
+            only: 'page',
+            cell: ({ trend }) => ({ text: '', shown: sparkPart(trend) }),
+          },
+        ];
+  const name = ({ rule: { code, title = code } }: Row) => ({
+    text: code,
+    shown: html`<a href="${ADDRESSES.rule(code)}">${title}</a>${title === code ? undefined : html`<small><code>${code}</code></small>`}`,
+  });
+  return tableOf(
+    label,
+    [
+      { name: 'Rule', cell: name },
+      { name: 'Title', only: 'csv', cell: ({ rule }) => rule.title },
+      { name: 'Severity', cell: ({ rule }) => severityCell(rule) },
+      ...modes,
+      ...(isWide ? [{ name: 'Denies in environments', only: 'page', cell: denying } as const] : []),
+      ...fired,
+      { name: 'Controls', only: 'csv', cell: ({ rule }) => rule.controls.join(' ') },
+    ],
+    rows,
+  );
+}
+
+export async function policiesPage(
+  site: Site,
+  { visitor, query, wantsCsv }: Visit,
+  catalogueOf: (scope: Scope) => Promise<Catalogue>,
+): Promise<Reply> {
+  const environment = textIn(query, 'environment');
+  const whole = await catalogueOf(visitor.scope);
+  if (environment !== undefined && !whole.environments.some(({ name }) => name === environment))
+    throw notFound('the environment');
+  const scope = narrowed(visitor.scope, environment);
+  const catalogue = environment === undefined ? whole : await catalogueOf(scope);
+  const rows = rowsOf(site, scope, catalogue);
+  const counts = { environment, from: periodOf(site.host.now()).dates[0] ?? '' };
+  if (wantsCsv && (!isCounted(site) || catalogue.lack === STILL_READING))
+    throw new UiError(
+      'UI_UNAVAILABLE',
+      'the server is still reading, so the file would be incomplete',
+      'try again in a moment',
+    );
+  if (wantsCsv) return { kind: 'csv', name: 'rules.csv', table: tableFor('Rules', rows, catalogue, counts) };
+  const hasFired = ({ trend }: Row): boolean => trend.some((count) => count > 0);
+  const [fired, quiet] = [rows.filter(hasFired), rows.filter((row) => !hasFired(row))];
+  const csv = withQuery(ADDRESSES.policies(), { environment, format: 'csv' });
+  const applying = `${plural(catalogue.rules.length, 'rule')} ${catalogue.rules.length === 1 ? 'applies' : 'apply'}`;
+  const title = isCounted(site)
+    ? `${applying}, and ${fired.length === 0 ? 'none' : fired.length} fired in ${DAYS} days`
+    : `${applying}; the ledger is still being counted`;
+  const tabs = [undefined, ...whole.environments.map(({ name }) => name)].map((name) => ({
+    text: name ?? 'All environments',
+    href: withQuery(ADDRESSES.policies(), { environment: name }),
+    isCurrent: name === environment,
+  }));
+  const main = [
+    headline({
+      title,
+      lead: leadOf(fired[0], catalogue, environment),
+      below: tabs.length > 2 ? tabsPart('Environments', tabs) : undefined,
+    }),
+    lackPart(catalogue),
+    fired.length === 0
+      ? undefined
+      : section(
+          `${plural(fired.length, 'rule')} fired`,
+          'The numbers count decisions: checks, admissions and scans.',
+          tablePart(tableFor('Rules that fired', fired, catalogue, counts), csv),
+        ),
+    quiet.length === 0
+      ? undefined
+      : section(
+          isCounted(site) ? `${plural(quiet.length, 'rule')} did not fire` : 'Other rules',
+          `No record of the last ${DAYS} days${isCounted(site) ? '' : ' that was read so far'} has a finding of them.`,
+          tablePart(tableFor('Rules that did not fire', quiet, catalogue, undefined), csv),
+        ),
+    rows.length > 0
+      ? undefined
+      : emptyPart(
+          'No environment that you may see has rules. List a pack for it in countersign.yaml. This command shows the packs:',
+          'countersign policy packs',
+        ),
+  ];
+  return {
+    kind: 'page',
+    title: 'Policies',
+    current: 'policies',
+    main,
+    ...(catalogue.lack === STILL_READING && { refreshSeconds: 2 }),
+  };
+}
+
+function leadOf(first: Row | undefined, { environments }: Catalogue, environment: string | undefined): Part {
+  const most =
+    first === undefined || first.denied === 0
+      ? undefined
+      : html`<a href="${ADDRESSES.rule(first.rule.code)}">${first.rule.code}</a> denied most often: ${plural(first.denied, 'time')}. `;
+  return environments.length === 0
+    ? html`${most}A Project with environments sets where each rule denies, warns or only records.`
+    : html`${most}Before you make a rule stricter, <a href="${replayAddress({ environment })}">see what it would have denied</a>.`;
+}

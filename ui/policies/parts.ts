@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Addresses, periods and cells that the pages about rules share.
+import { type Cell, html, mark, type Part, severityMark } from '../../pages/parts/index.ts';
+import { datesOf } from '../../reports/rules/schedule.ts';
+import { DAY_MS, dateOf, dayOf } from '../records/index.ts';
+import { ADDRESSES, type DecisionsQuery, withQuery } from '../site/index.ts';
+import type { Applied, Catalogue, Described } from './catalogue.ts';
+
+export const DAYS = 30;
+
+export const REPLAY = '/ui/policies/replay';
+export const replayAddress = (query?: {
+  readonly environment?: string | undefined;
+  readonly rule?: string;
+  readonly pack?: string | undefined;
+}): string => withQuery(REPLAY, query);
+
+/** The last 30 dates in UTC, up to today, and the start of the first one. */
+export function periodOf(now: Date): { readonly dates: readonly string[]; readonly from: number } {
+  const first = dayOf(now.getTime()) - DAYS + 1;
+  return { dates: Array.from({ length: DAYS }, (_, index) => dateOf(first + index)), from: first * DAY_MS };
+}
+
+const MODES = { deny: ['deny', 'denies'], warn: ['warn', 'warns'], audit: ['error', 'records'] } as const;
+
+export function modeCell(applied: Applied | undefined): Cell {
+  if (applied === undefined) return { text: 'off', shown: html`<span class="quiet">off</span>` };
+  const [kind, word] = MODES[applied.mode];
+  const dates = datesOf(applied).join(', ');
+  const shown = applied.mode === 'audit' ? html`<span class="quiet">records only</span>` : mark(kind, word);
+  return {
+    text: [applied.mode, ...datesOf(applied)].join(', '),
+    shown: html`${shown}${dates === '' ? undefined : html`<small>${dates}</small>`}`,
+  };
+}
+
+export const severityCell = ({ severity }: Pick<Described, 'severity'>): Cell =>
+  severity && { text: severity, shown: severityMark(severity) };
+
+/** A number that leads to decisions. */
+export const countCell = (count: number, query: DecisionsQuery): Cell => ({
+  text: count,
+  shown:
+    count === 0
+      ? html`<span class="quiet">0</span>`
+      : html`<a href="${ADDRESSES.decisions(query)}">${count.toLocaleString('en-US')}</a>`,
+});
+
+/** Says that the user's own rules are missing from a page. */
+export const lackPart = ({ lack }: Catalogue): Part =>
+  lack === undefined
+    ? undefined
+    : html`<p class="note">${mark('warn', html`<span>The rules of your own policies are missing here: ${lack}.</span>`)}</p>`;

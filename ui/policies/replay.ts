@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// The work of a replay's thread: it lets the proposed policies decide the records of one environment again.
+// The answer has ids, verdicts and the names of rules. It has no messages, because a rule could copy a kept input into one.
+import { type KeptInputs, openReader } from '../../attest/index.ts';
+import { EngineError } from '../../engine/index.ts';
+import { DEFAULT_NAMESPACES } from '../../engine/policy/index.ts';
+import { readDecision } from '../../engine/record/predicate.ts';
+import type { Instead } from '../../engine/replay/replay.ts';
+import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { openStoredRows } from '../../project/ledger/place.ts';
+import { proverOf } from '../../reports/explain/proof.ts';
+import { type LedgerView, type Span, withLedger } from '../../reports/ledger/scan.ts';
+import { prepareInstead } from '../../reports/replay/instead.ts';
+import { openReplay, type Replaying } from '../../reports/replay/replay.ts';
+import { type Replay, type Summary, summaryOf } from '../../reports/replay/report.ts';
+import { inputsOf } from '../../reports/rules/known.ts';
+import type { Progress } from '../jobs/job.ts';
+import type { Proposal } from './proposal.ts';
+import { bundlesOf, type PolicySetting } from './setting.ts';
+
+export interface ReplayQuestion {
+  readonly setting: PolicySetting;
+  readonly proposal: Proposal;
+  readonly span: Span;
+  readonly ownKeys: readonly Uint8Array[];
+  /** The file that holds the proposed Rego while the job runs. */
+  readonly regoFile?: string;
+  /** After this time, older records are only counted. */
+  readonly budgetMs: number;
+}
+
+/** A replay's result, or the reason why the proposed policies cannot be loaded. */
+export type ReplayAnswer =
+  | {
+      readonly kind: 'unloadable';
+      readonly message: string;
+      readonly hint: string | undefined;
+      readonly problems: readonly string[];
+    }
+  | ({
+      readonly kind: 'replayed';
+      readonly summary: Summary;
+      /** The records of the period, and those among them that the time did not suffice for. */
+      readonly records: number;
+      readonly unreached: number;
+      /** The rules of the proposed Rego. */
+      readonly added: readonly string[];
+      readonly warnings: readonly string[];
+    } & Pick<Replay, 'replayed' | 'left' | 'refused'>);
+
+export const REGO_FILE = 'proposed.rego';
+const MOST_PROBLEMS = 10;
+
+export async function replayProposal(
+  question: ReplayQuestion,
+  onProgress: (progress: Progress) => void,
+): Promise<ReplayAnswer> {
+  const began = performance.now();
+  const { setting, proposal, span, regoFile, budgetMs } = question;
+  const builtins = openRegoBuiltins(setting.installation.toolchain);
+  const warnings: string[] = [];
+  const short = (text: string): string =>
+    regoFile === undefined ? text : text.replace(/[^\s"]*\/proposed\.rego/g, REGO_FILE);
+  let loaded: Loaded;
+  try {
+    loaded = await load(question, builtins, (text) => warnings.push(short(text)));
+  } catch (error) {
+    if (!(error instanceof EngineError)) throw error;
+    const problems = error.problems
+      .slice(0, MOST_PROBLEMS)
+      .map(({ location, message }) =>
+        short(location === undefined ? message : `${location.file}:${location.line}: ${message}`),
+      );
+    return { kind: 'unloadable', message: short(error.message), hint: error.hint, problems };
+  }
+  const inputs = inputsOf(setting.place.state);
+  try {
+    const replaying = openReplay({
+      inputs: inputs ?? NOTHING_KEPT,
+      builtins,
+      instead: () => loaded.instead,
+      label: 'team',
+      isVerified: true,
+    });
+    const counts = await withLedger(setting.place, undefined, async (ledger) => {
+      const entries: number[] = [];
+      await ledger.scan(span, ({ row, decision }) => {
+        if (decision.scope.environment === proposal.environment.name) entries.push(row.number);
+      });
+      const goesOn = (done: number): boolean => {
+        onProgress({ done, total: entries.length });
+        return performance.now() - began < budgetMs;
+      };
+      const reached = await replayEntries(entries.toReversed(), { question, ledger, replaying, goesOn });
+      return { records: entries.length, unreached: entries.length - reached };
+    });
+    const { replayed, left, refused, ...result } = replaying.result();
+    const summary = summaryOf('changes' in result ? result.changes : []);
+    return { kind: 'replayed', ...counts, replayed, left, refused, summary, added: loaded.added, warnings };
+  } finally {
+    inputs?.close();
+  }
+}
+
+const NOTHING_KEPT: Pick<KeptInputs, 'get'> = { get: () => undefined };
+
+interface Loaded {
+  readonly instead: Instead | undefined;
+  readonly added: readonly string[];
+}
+
+async function load(
+  { setting, proposal, regoFile }: ReplayQuestion,
+  builtins: ReturnType<typeof openRegoBuiltins>,
+  warn: (text: string) => void,
+): Promise<Loaded> {
+  const { installation } = setting;
+  const asked = {
+    policies: [...setting.policies, ...(regoFile === undefined ? [] : [regoFile])],
+    ...{ namespaces: DEFAULT_NAMESPACES, parameters: {}, data: {}, strictErrors: false, builtins },
+    bundles: { ...bundlesOf(setting), environment: proposal.environment.name },
+  };
+  const find = await prepareInstead(asked, proposal.project, {
+    installation,
+    reader: openYamlReader(installation.toolchain),
+    warn,
+  });
+  const instead = find(proposal.environment.name);
+  const own =
+    instead?.policies.filter(
+      ({ reference }) => regoFile !== undefined && reference.name.includes(regoFile),
+    ) ?? [];
+  const added = [...new Set(own.flatMap(({ rules }) => rules.map(({ code }) => code)))];
+  if (instead?.settings === undefined) return { instead, added };
+  // In an environment that only warns, new rules would otherwise deny nothing, and look harmless.
+  const enforcement = {
+    ...instead.settings.enforcement,
+    ...Object.fromEntries(added.map((code) => [code, 'deny'] as const)),
+  };
+  return { instead: { ...instead, settings: { ...instead.settings, enforcement } }, added };
+}
+
+interface Frame {
+  readonly question: ReplayQuestion;
+  readonly ledger: LedgerView;
+  readonly replaying: Replaying;
+  readonly goesOn: (done: number) => boolean;
+}
+
+/** Verifies and replays records while there is time. Returns how many it has reached. */
+async function replayEntries(
+  entries: readonly number[],
+  { question, ledger, replaying, goesOn }: Frame,
+): Promise<number> {
+  const { found, place, now } = question.setting;
+  const rows = await openStoredRows(place);
+  try {
+    const prove = proverOf({
+      found,
+      state: place.state,
+      now,
+      reader: await openReader(rows),
+      ownKeys: question.ownKeys,
+    });
+    for (const [done, entry] of entries.entries()) {
+      if (!goesOn(done)) return done;
+      const row = await ledger.row(entry);
+      const decision = readDecision(row.payload);
+      replaying.add({ decision, statement: row.payload }, (await prove(row, decision)).fault);
+    }
+    return entries.length;
+  } finally {
+    await rows.close();
+  }
+}

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+// The thread that reads the rules of the Project's own policies.
+import { ATTEST_ERRORS, answerAsThread } from '../../attest/thread.ts';
+import { readOwnRules } from './own.ts';
+
+answerAsThread(readOwnRules, { errors: ATTEST_ERRORS });
