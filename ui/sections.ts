@@ -3,6 +3,7 @@
 
 import { approvalsSection } from './approvals/index.ts';
 import { decisionsSection } from './decisions/index.ts';
+import { deploymentsSection } from './deployments/index.ts';
 import { liveSection } from './live/index.ts';
 import { policiesSection } from './policies/index.ts';
 import type { Section, Site } from './site/index.ts';
@@ -10,6 +11,7 @@ import type { Section, Site } from './site/index.ts';
 // biome-ignore format: one row for each section
 const SECTIONS: readonly ((site: Site) => Section)[] = [
   liveSection,
+  deploymentsSection,
   approvalsSection,
   decisionsSection,
   policiesSection,

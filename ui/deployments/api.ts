@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+// GET /v1/deployments. openapi.yaml describes the answer.
+import {
+  ADDRESSES,
+  type Change,
+  type Reply,
+  type Site,
+  textIn,
+  UiError,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { changesQuery, gapOf, visibleEnvironment } from './query.ts';
+import { changesTable } from './table.ts';
+
+/** Names each member, so that a new one of `Change` does not become a part of the interface by accident. */
+function deploymentOf(change: Change): object {
+  const { environment, set, name, application, project, group, team, requester, decision, since } = change;
+  const { stage, note, remedy, successor, way, approvals, objects, images } = change;
+  const roles = approvals.roles.map(({ role, count, given, able }) => ({
+    role,
+    count,
+    given: given.map(({ person, how, time }) => ({ person, how, time })),
+    able,
+  }));
+  return {
+    ...{ environment, set, name, application, project, group, team, requester, decision, since },
+    ...{ stage, note, remedy, successor },
+    way: way.map(({ step, text, time, by }) => ({ step, text, time, by })),
+    approvals: { state: approvals.state, roles },
+    ...{ objects, images, page: ADDRESSES.change(environment, set) },
+  };
+}
+
+/** The changes as a CSV file. A file cannot say that it is incomplete, so it is refused then. @throws {UiError} UI_UNAVAILABLE */
+export function changesCsv(
+  site: Site,
+  visit: Visit,
+  changes: readonly Change[],
+  next: string | undefined,
+): Reply {
+  const gap = gapOf(site);
+  if (gap !== undefined)
+    throw new UiError('UI_UNAVAILABLE', `the list would be incomplete: ${gap}`, 'try again later');
+  return {
+    kind: 'csv',
+    name: 'deployments.csv',
+    table: changesTable(changes, visit.visitor, true),
+    ...(next !== undefined && { next }),
+  };
+}
+
+export async function deploymentsAnswer(site: Site, visit: Visit): Promise<Reply> {
+  const named = textIn(visit.query, 'environment');
+  const environment = named === undefined ? undefined : visibleEnvironment(site, visit, named);
+  const query = changesQuery(visit, environment, 50);
+  const { changes, next } = await site.changes.list(query);
+  if (!visit.wantsCsv)
+    return { kind: 'json', value: { deployments: changes.map(deploymentOf), next, incomplete: gapOf(site) } };
+  const { project, stage, limit } = query;
+  const more = { environment, project, stage, limit, before: next, format: 'csv' };
+  return changesCsv(site, visit, changes, next && withQuery('/v1/deployments', more));
+}

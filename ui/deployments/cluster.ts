@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+// The sections about an environment in the cluster.
+import {
+  capitalised,
+  emptyPart,
+  html,
+  mark,
+  olderPart,
+  type Part,
+  plural,
+  section,
+  tablePart,
+} from '../../pages/parts/index.ts';
+import {
+  type ClusterEvent,
+  type ClusterView,
+  driftIn,
+  driftMark,
+  type EnvironmentState,
+} from '../cluster/index.ts';
+import { ADDRESSES, type Visitor } from '../site/index.ts';
+import { byUrgency, deliverersTable, eventsTable, isUnwell, workloadsTable } from './live.ts';
+
+type About = EnvironmentState['troubles'][number]['about'];
+
+const MOST_WORKLOADS = 15;
+const MOST_DELIVERERS = 100;
+const MOST_EVENTS = 20;
+
+/** Names the reads that have failed. */
+export function troublesPart({ troubles }: EnvironmentState, ...subjects: readonly About[]): readonly Part[] {
+  const texts = new Set(troubles.filter(({ about }) => subjects.includes(about)).map(({ text }) => text));
+  return [...texts]
+    .slice(0, 5)
+    .map((text) => html`<p>${mark('error', html`<span>${capitalised(text)}</span>`)}</p>`);
+}
+
+export const stacked = (...parts: readonly Part[]): Part => html`<div class="stack">${parts}</div>`;
+
+export function clusterSections(view: ClusterView, environment: string, visitor: Visitor): Part {
+  if (view.kind !== 'read') {
+    const content =
+      view.kind === 'absent'
+        ? emptyPart(view.text)
+        : html`<p>${mark(view.kind === 'reading' ? 'waits' : 'error', view.text)} <a href="${ADDRESSES.deployments(environment)}">Load again</a></p>`;
+    return section('The workloads are unknown', 'The ledger alone does not say whether pods run.', content);
+  }
+  const warnings = view.state.events.filter(({ isWarning }) => isWarning);
+  return [
+    workloadsSection(view, environment),
+    deliverersSection(view.state, visitor),
+    eventsSection(view.state, warnings, environment, 'warning'),
+  ];
+}
+
+/** The health of some workloads, as a heading. */
+export function healthHeading(state: EnvironmentState, workloads = state.workloads): string {
+  const [unwell, all] = [workloads.filter(isUnwell).length, plural(workloads.length, 'workload')];
+  if (unwell > 0) return `${unwell} of ${all} ${unwell === 1 ? 'is' : 'are'} not ready`;
+  if (troublesPart(state, 'workloads').length > 0) return 'Some workloads are unknown';
+  if (workloads.length === 0) return 'No workload runs';
+  return workloads.length === 1 ? 'The workload is ready' : `All ${all} are ready`;
+}
+
+export const noWorkloads = ({ namespaces }: EnvironmentState): Part =>
+  emptyPart(
+    namespaces.length === 0
+      ? 'No namespace of the cluster belongs to this environment. Name them under "namespaces" in the Project.'
+      : `Apply a change to see its workloads here. The environment has ${namespaces.length > 5 ? plural(namespaces.length, 'namespace') : `the namespace${namespaces.length === 1 ? '' : 's'} ${namespaces.join(', ')}`}.`,
+  );
+
+function workloadsSection(view: Extract<ClusterView, { kind: 'read' }>, environment: string): Part {
+  const { state } = view;
+  const troubles = troublesPart(state, 'workloads', 'pods');
+  const table = tablePart(
+    workloadsTable(byUrgency(state.workloads).slice(0, MOST_WORKLOADS), environment),
+    `${ADDRESSES.workloads(environment)}?format=csv`,
+  );
+  const content = state.workloads.length > 0 ? table : troubles.length > 0 ? undefined : noWorkloads(state);
+  const hasMore = state.workloads.length > MOST_WORKLOADS || state.otherPods.length > 0;
+  const more = olderPart(
+    hasMore ? ADDRESSES.workloads(environment) : undefined,
+    'All workloads and other pods',
+  );
+  return section(
+    healthHeading(state),
+    driftMark(driftIn(view)),
+    stacked(troubles, content && html`<div>${content}</div>`, more),
+  );
+}
+
+function deliverersSection(state: EnvironmentState, visitor: Visitor): Part {
+  const [{ deliverers }, troubles] = [state, troublesPart(state, 'deliverers')];
+  if (deliverers.length + troubles.length === 0) return undefined;
+  const [open, done] = [false, true].map((isDone) =>
+    deliverers.filter((one) => (one.state === 'reconciled') === isDone),
+  );
+  const [count, all] = [open?.length ?? 0, plural(deliverers.length, 'deliverer')];
+  const quiet =
+    troubles.length > 0
+      ? 'Some deliverers are unknown'
+      : deliverers.length === 1
+        ? 'The deliverer is reconciled'
+        : `All ${all} are reconciled`;
+  const shown = [...(open ?? []), ...(done ?? [])].slice(0, MOST_DELIVERERS);
+  return section(
+    count === 0 ? quiet : `${count} of ${all} ${count === 1 ? 'is' : 'are'} not reconciled`,
+    `The status that Flux and Argo CD report.${deliverers.length > shown.length ? ` The first ${shown.length} are shown.` : ''}`,
+    stacked(troubles, shown.length === 0 ? undefined : tablePart(deliverersTable(shown, visitor))),
+  );
+}
+
+/** @param noun what one of these events is called */
+export function eventsSection(
+  state: EnvironmentState,
+  events: readonly ClusterEvent[],
+  environment: string,
+  noun: string,
+): Part {
+  const troubles = troublesPart(state, 'events');
+  if (events.length + troubles.length === 0) return undefined;
+  return section(
+    events.length === 0 ? 'The events are unknown' : `${plural(events.length, noun)} of Kubernetes`,
+    `${events.length > MOST_EVENTS ? `The newest ${MOST_EVENTS} are shown.` : 'The newest comes first.'} A cluster keeps events for about an hour.`,
+    stacked(
+      troubles,
+      events.length === 0 ? undefined : tablePart(eventsTable(events.slice(0, MOST_EVENTS), environment)),
+    ),
+  );
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// The objects and images of a change.
+import { isLarge } from '../../engine/record/listing.ts';
+import {
+  emptyPart,
+  html,
+  mark,
+  olderPart,
+  type Part,
+  plural,
+  section,
+  shortDigest,
+  tableOf,
+  tablePart,
+} from '../../pages/parts/index.ts';
+import { objectText } from '../changes/index.ts';
+import { ADDRESSES, type Change, type ChangeDetail, numberIn, type Visit, withQuery } from '../site/index.ts';
+
+const PAGE = 50;
+const MOST_IMAGES = 100;
+
+interface ObjectRow {
+  readonly id: string;
+  readonly digest: string | undefined;
+  readonly note: Part;
+}
+
+/** The objects that need a look come first. */
+function rowsOf({ objects, deletes, missing, extra }: ChangeDetail): readonly ObjectRow[] {
+  const row = (note: Part) => (id: string) => ({ id, digest: objects?.get(id), note });
+  const reported = new Set([...missing, ...extra]);
+  const isOther = (id: string): boolean => !reported.has(id);
+  return [
+    ...missing.map(row(mark('warn', 'not admitted as approved'))),
+    ...extra.map(row(mark('warn', 'should be gone'))),
+    ...deletes.filter(isOther).map(row('to be deleted')),
+    ...[...(objects?.keys() ?? [])].filter(isOther).map(row(undefined)),
+  ];
+}
+
+/** @throws {UiError} UI_REQUEST if the parameter `from` is malformed */
+export function contentSections(change: Change, detail: ChangeDetail, { query }: Visit): Part {
+  const [rows, from] = [rowsOf(detail), numberIn(query, 'from') ?? 0];
+  const hasNotes = rows.some(({ note }) => note !== undefined);
+  const table = tableOf<ObjectRow>(
+    'Objects',
+    [
+      { name: 'Object', cell: ({ id }) => objectText(id) },
+      {
+        name: 'Digest',
+        cell: ({ digest }) => digest && { text: digest, shown: html`<code>${shortDigest(digest)}</code>` },
+      },
+      ...(hasNotes ? [{ name: 'Note', cell: ({ note }: ObjectRow) => ({ text: '', shown: note }) }] : []),
+    ],
+    rows.slice(from, from + PAGE),
+  );
+  const more =
+    from + PAGE < rows.length
+      ? withQuery(ADDRESSES.change(change.environment, change.set), { from: from + PAGE })
+      : undefined;
+  const { set, omittedImages } = detail.decision;
+  const deletes = isLarge(set) ? set.counts.deletes : detail.deletes.length;
+  const unlisted = emptyPart(
+    'The record of a large set only counts its objects, and this server lacks their list. The file set.txt of the bundle has it.',
+  );
+  const images = change.images.slice(0, MOST_IMAGES).map((image) => html`<li><code>${image}</code></li>`);
+  const count = change.images.length + (omittedImages?.count ?? 0);
+  return [
+    section(
+      `${plural(change.objects, 'object')}${deletes === 0 ? '' : `, ${deletes} to be deleted`}`,
+      html`Approvals cover exactly this set: <code>sha256:${shortDigest(change.set)}…</code>`,
+      [
+        detail.objects === undefined ? unlisted : undefined,
+        rows.length === 0 ? undefined : tablePart(table),
+        olderPart(more, 'Further objects'),
+      ],
+    ),
+    count === 0
+      ? undefined
+      : section(
+          plural(count, 'image'),
+          count > images.length ? `The first ${images.length} are shown.` : 'As the objects name them.',
+          html`<ul class="deploy-list">${images}</ul>`,
+        ),
+  ];
+}

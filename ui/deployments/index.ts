@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// The pages that answer "where is my deployment, why is it blocked, and who can unblock it?".
+// - list.ts shows the changes of all environments or of one, with table.ts. api.ts is the same list under /v1.
+// - change.ts is the page of one change: blocked.ts says what to do, content.ts what it holds.
+// - cluster.ts shows an environment in the cluster, with the tables of live.ts. workloads.ts and logs.ts are the pages below it.
+import { closeCluster, type LogReader, openLogs } from '../cluster/index.ts';
+import type { Route, Section, Site } from '../site/index.ts';
+import { deploymentsAnswer } from './api.ts';
+import { changePage } from './change.ts';
+import { listPage } from './list.ts';
+import { logEvents, logPage } from './logs.ts';
+import { STYLE } from './style.ts';
+import { workloadPage, workloadsPage } from './workloads.ts';
+
+const get = (path: string, handle: Route['handle']): Route => ({ method: 'GET', path, handle });
+
+export function deploymentsSection(site: Site, logs: LogReader = openLogs()): Section {
+  const base = '/ui/deployments/:environment';
+  return {
+    routes: [
+      get('/ui/deployments', (visit) => listPage(site, visit)),
+      get(base, (visit) => listPage(site, visit)),
+      get(`${base}/changes/:set`, (visit) => changePage(site, visit)),
+      get(`${base}/workloads`, (visit) => workloadsPage(site, visit)),
+      get(`${base}/workloads/:kind/:namespace/:name`, (visit) => workloadPage(site, visit)),
+      get(`${base}/logs/:namespace/:pod`, (visit) => logPage(site, logs, visit)),
+      get(`${base}/logs/:namespace/:pod/events`, (visit) => logEvents(site, logs, visit)),
+      get('/v1/deployments', (visit) => deploymentsAnswer(site, visit)),
+    ],
+    style: STYLE,
+    close: async () => closeCluster(site),
+  };
+}

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+// The changes of all environments, or of one.
+
+import { shellWord } from '../../pages/escape/shell.ts';
+import {
+  capitalised,
+  emptyPart,
+  filterForm,
+  headline,
+  html,
+  inputField,
+  olderPart,
+  type Part,
+  plural,
+  section,
+  selectField,
+  shortDigest,
+  tableOf,
+  tablePart,
+  tabsPart,
+  timePart,
+} from '../../pages/parts/index.ts';
+import { imageText, STAGES, stageMark, stageText } from '../changes/index.ts';
+import { viewOf } from '../cluster/index.ts';
+import { environmentsOf } from '../records/index.ts';
+import {
+  ADDRESSES,
+  type Change,
+  type PublishedSet,
+  type Reply,
+  type Site,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { changesCsv } from './api.ts';
+import { clusterSections } from './cluster.ts';
+import { type ChangesQuery, changesQuery, gapOf, visibleEnvironment } from './query.ts';
+import { ablePart, changeLink, changesTable, isBlocked } from './table.ts';
+
+interface Listing {
+  readonly site: Site;
+  readonly visit: Visit;
+  readonly environment: string | undefined;
+  readonly query: ChangesQuery;
+  readonly changes: readonly Change[];
+  readonly next: string | undefined;
+}
+
+const MOST_RUNNING = 15;
+const MOST_REFUSED = 10;
+
+function addressOf(
+  { environment, query: { project, stage }, visit }: Listing,
+  more: Parameters<typeof withQuery>[1],
+): string {
+  const limit = visit.query.get('limit') ?? undefined;
+  return withQuery(ADDRESSES.deployments(environment), { project, stage, limit, ...more });
+}
+
+export async function listPage(site: Site, visit: Visit): Promise<Reply> {
+  const named = visit.params['environment'];
+  const environment = named === undefined ? undefined : visibleEnvironment(site, visit, named);
+  // The page of an environment has further sections below the list.
+  const query = changesQuery(visit, environment, visit.wantsCsv ? 500 : environment === undefined ? 25 : 10);
+  const isWhole =
+    environment !== undefined &&
+    !visit.wantsCsv &&
+    (query.project ?? query.stage ?? query.before) === undefined;
+  const [{ changes, next }, view] = await Promise.all([
+    site.changes.list(query),
+    isWhole ? viewOf(site, environment) : undefined,
+  ]);
+  const listing: Listing = { site, visit, environment, query, changes, next };
+  if (visit.wantsCsv)
+    return changesCsv(site, visit, changes, next && addressOf(listing, { before: next, format: 'csv' }));
+  const own =
+    environment === undefined || view === undefined
+      ? undefined
+      : [
+          refusedSection(await site.changes.refused(environment)),
+          runningSection(await site.changes.running(environment), listing),
+          clusterSections(view, environment, visit.visitor),
+        ];
+  const title = environment === undefined ? 'Deployments' : `Deployments in ${environment}`;
+  return {
+    kind: 'page',
+    title,
+    current: 'deployments',
+    isLive: true,
+    main: [await topOf(listing), changesSection(listing), own],
+  };
+}
+
+async function topOf(listing: Listing): Promise<Part> {
+  const { site, visit, environment, query, changes } = listing;
+  const { project, stage } = query;
+  const waiting = (await site.changes.waiting(query.scope)).filter(
+    (one) => (project ?? one.project) === one.project,
+  );
+  const tabs = [undefined, ...environmentsOf(site, visit.visitor.scope)].map((name) => ({
+    text: name ?? 'All environments',
+    href: withQuery(ADDRESSES.deployments(name), { project, stage }),
+    isCurrent: name === environment,
+  }));
+  const top = {
+    above: ['Deployments', project && ` of ${project}`, environment && ` in ${environment}`],
+    below: tabsPart('Environments', tabs),
+  };
+  const gap = gapOf(site);
+  if (gap !== undefined)
+    return headline({ ...top, title: 'The list of changes is incomplete', lead: `${capitalised(gap)}.` });
+  const about = (one: Change): Part =>
+    html`${changeLink(one)}${environment === undefined ? ` in ${one.environment}` : ''}`;
+  const [oldest] = waiting;
+  if (oldest !== undefined) {
+    const all = html` <a href="${addressOf(listing, { stage: 'waiting' })}">Show all that wait.</a>`;
+    const lead = html`${about(oldest)} has waited since ${timePart(oldest.since)}. ${oldest.note}${ablePart(oldest, visit.visitor)}${waiting.length > 1 ? all : undefined}`;
+    return headline({
+      ...top,
+      title: `${plural(waiting.length, 'change')} ${waiting.length === 1 ? 'waits' : 'wait'} for approval`,
+      lead,
+    });
+  }
+  const isNewest = (stage ?? query.before) === undefined;
+  const shown = isNewest ? (changes.find(isBlocked) ?? changes[0]) : undefined;
+  if (shown === undefined)
+    return headline({
+      ...top,
+      title: 'No change waits for approval',
+      lead: 'A change is one set of objects in one environment, from its first check to its end.',
+    });
+  const title = isBlocked(shown) ? `${shown.name} is blocked` : 'No change waits for approval';
+  return headline({
+    ...top,
+    title,
+    lead: html`${isBlocked(shown) ? '' : 'The latest change is '}${about(shown)}. ${shown.note}`,
+  });
+}
+
+function changesSection(listing: Listing): Part {
+  const { visit, environment, query, changes, next } = listing;
+  const stages = STAGES.map((stage) => [stage, stageText(stage)] as const);
+  const filter = filterForm(ADDRESSES.deployments(environment), [
+    inputField({ name: 'project', label: 'Project', value: query.project }),
+    selectField({ name: 'stage', label: 'Stage', value: query.stage }, [['', 'any'], ...stages]),
+  ]);
+  const csv = addressOf(listing, { before: query.before, format: 'csv' });
+  const table =
+    changes.length === 0
+      ? emptyOf(listing)
+      : tablePart(changesTable(changes, visit.visitor, environment === undefined), csv);
+  const older = olderPart(next && addressOf(listing, { before: next }), 'Older changes');
+  return section(
+    query.before === undefined ? 'Latest changes' : 'Older changes',
+    'The change with the latest check comes first.',
+    html`<div class="stack deploy-changes">${filter}<div>${table}${older}</div></div>`,
+  );
+}
+
+function emptyOf({ site, environment, query, next }: Listing): Part {
+  if (gapOf(site) !== undefined) return emptyPart('No change was found in the records that have been read.');
+  if (next !== undefined)
+    return emptyPart(
+      'None of the checks that this page has looked at matches. Go on with the older changes.',
+    );
+  if ((query.project ?? query.stage ?? query.before) !== undefined)
+    return emptyPart(
+      html`No change matches. A project needs its whole name, such as <code>shop/web</code>. <a href="${ADDRESSES.deployments(environment)}">Show all changes.</a>`,
+    );
+  return emptyPart(
+    'No check has reached this ledger yet. Let a pipeline ask this server:',
+    `countersign check deploy --env ${shellWord(environment ?? 'NAME')} --server URL --record record.json`,
+  );
+}
+
+function runningSection(running: readonly Change[], listing: Listing): Part {
+  if (running.length === 0) return undefined;
+  const appliedAt = ({ way }: Change) => way.find(({ step }) => step === 'applied')?.time;
+  const images = ({ images }: Change): Part => [
+    images.slice(0, 3).map((image) => html`<div><code>${imageText(image)}</code></div>`),
+    images.length > 3 ? html`<small>and ${images.length - 3} more</small>` : undefined,
+  ];
+  const since = (time: string | undefined): Part => time && html`<small>${timePart(time)}</small>`;
+  const table = tableOf<Change>(
+    'Changes that run',
+    [
+      { name: 'Change', cell: (one) => ({ text: one.name, shown: changeLink(one) }) },
+      {
+        name: 'Stage',
+        cell: (one) => ({ text: one.stage, shown: [stageMark(one.stage), since(appliedAt(one))] }),
+      },
+      { name: 'Images', cell: (one) => ({ text: '', shown: images(one) }) },
+    ],
+    running.slice(0, MOST_RUNNING),
+  );
+  const more = running.length > MOST_RUNNING ? addressOf(listing, { stage: 'applied' }) : undefined;
+  return section(
+    `${plural(running.length, 'change')} ${running.length === 1 ? 'runs' : 'run'}`,
+    'One for each application, according to the records of the webhook.',
+    [tablePart(table), olderPart(more, 'All applied changes')],
+  );
+}
+
+function refusedSection(bundles: readonly PublishedSet[]): Part {
+  if (bundles.length === 0) return undefined;
+  const table = tableOf<PublishedSet>(
+    'Refused bundles',
+    [
+      {
+        name: 'Claimed set',
+        cell: ({ digest, time }) => ({
+          text: digest,
+          shown: html`<code>${shortDigest(digest)}</code><small>${timePart(time)}</small>`,
+        }),
+      },
+      { name: 'Reason', cell: ({ refusal }) => capitalised(refusal?.message ?? '') },
+      { name: 'Next step', cell: ({ refusal }) => capitalised(refusal?.remedy ?? '') },
+    ],
+    bundles.slice(0, MOST_REFUSED),
+  );
+  const cut = bundles.length > MOST_REFUSED ? ` The newest ${MOST_REFUSED} are shown.` : '';
+  return section(
+    `The webhook refuses ${plural(bundles.length, 'bundle')}`,
+    `A refused bundle approves nothing.${cut}`,
+    tablePart(table),
+  );
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the parts of a request that the pages of this folder share.
+import { STAGES } from '../changes/index.ts';
+import { environmentsOf } from '../records/index.ts';
+import {
+  type Changes,
+  choiceIn,
+  narrowed,
+  notFound,
+  numberIn,
+  type Site,
+  sees,
+  textIn,
+  type Visit,
+} from '../site/index.ts';
+
+/**
+ * Returns the name of an environment that the visitor may see. The Project or the ledger must know it.
+ * @throws {UiError} UI_NOT_FOUND
+ */
+export function visibleEnvironment(site: Site, { visitor }: Visit, name = ''): string {
+  const isKnown = (): boolean =>
+    environmentsOf(site, [name]).length > 0 ||
+    site.records.list({ scope: [name] }, { limit: 1 }).records.length > 0;
+  if (sees(visitor.scope, name) && isKnown()) return name;
+  throw notFound('the environment');
+}
+
+export type ChangesQuery = Parameters<Changes['list']>[0];
+
+/** @throws {UiError} UI_REQUEST */
+export const changesQuery = (
+  { visitor, query }: Visit,
+  environment: string | undefined,
+  limit: number,
+): ChangesQuery => ({
+  scope: narrowed(visitor.scope, environment),
+  stage: choiceIn(query, 'stage', STAGES),
+  project: textIn(query, 'project'),
+  limit: numberIn(query, 'limit', { least: 1, most: 500 }) ?? limit,
+  before: textIn(query, 'before'),
+});
+
+/** The index is always some records behind a busy ledger. */
+const MOST_BEHIND = 1_000;
+
+/** Why changes may be missing or out of date. Undefined if the ledger has been read. */
+export function gapOf({ records }: Site): string | undefined {
+  const { done, total, trouble } = records.progress();
+  if (trouble !== undefined) return `the ledger cannot be read completely: ${trouble}`;
+  return total - done > MOST_BEHIND ? `only ${done} of ${total} records have been read` : undefined;
+}
