@@ -120,7 +120,7 @@ export function openLogs(roundMs = 15_000): LogReader {
     access: () => Promise<ClusterApi>,
     question: LogQuestion,
     after: string | undefined,
-  ) {
+  ): AsyncGenerator<StreamEvent, void, void> {
     let last = after;
     for (let round = 0; round < MOST_ROUNDS; round++) {
       const [api, shown, timeout] = [await access(), last, AbortSignal.timeout(roundMs)];
