@@ -11,6 +11,8 @@ import { approvalPart, type Denied, emergencyPart, waiverPart } from './ways.ts'
 export interface DecisionPage {
   readonly decision: DecisionPredicate;
   readonly denied: Denied | undefined;
+  /** The paragraphs about its rejections. */
+  readonly rejections: readonly string[];
   readonly titleOf: (rule: string) => string | undefined;
 }
 
@@ -28,7 +30,7 @@ const PARTS: readonly Part[] = ['fail', 'error', 'warn', 'waived', 'exempt', 'sk
 const MOST_OBJECTS = 5;
 
 /** The page in Markdown. */
-export function decisionPage({ decision, denied, titleOf }: DecisionPage): string {
+export function decisionPage({ decision, denied, rejections, titleOf }: DecisionPage): string {
   const { id, verdict, time, scope, requester, phase, basis } = decision;
   const facts = [
     ['Record', id],
@@ -44,7 +46,7 @@ export function decisionPage({ decision, denied, titleOf }: DecisionPage): strin
     ...parts,
     ...proofPart(decision),
     ...(verdict === 'deny' ? mendingPart(decision) : []),
-    ...(verdict === 'deny' ? waysOf(denied) : []),
+    ...(verdict === 'deny' ? waysOf(denied, rejections) : []),
   ].join('\n\n');
 }
 
@@ -133,11 +135,13 @@ function mendingPart({ findings }: DecisionPredicate): readonly string[] {
 const PLACEHOLDERS =
   'Replace REASON and TICKET. A file such as `alice.pem` stands for the private key of that person.';
 
-function waysOf(denied: Denied | undefined): readonly string[] {
+function waysOf(denied: Denied | undefined, rejections: readonly string[]): readonly string[] {
   if (denied === undefined)
     return [
       'The Project of this environment says who may let the change through. Name it with `--project FILE`.',
     ];
-  const parts = [...waiverPart(denied), ...approvalPart(denied), ...emergencyPart(denied)];
+  // Break-glass does not lift a rejection.
+  const emergency = rejections.length === 0 ? emergencyPart(denied) : [];
+  const parts = [...rejections, ...waiverPart(denied), ...approvalPart(denied), ...emergency];
   return parts.some((part) => part.startsWith('```')) ? [...parts, PLACEHOLDERS] : parts;
 }

@@ -12,6 +12,7 @@ import { rowNamed } from '../records/named.ts';
 import { decisionPage } from './decision.ts';
 import type { Question } from './own.ts';
 import { RECORD_ID } from './record_id.ts';
+import { rejectionPart } from './rejected.ts';
 import type { Denied } from './ways.ts';
 
 /** The page about a recorded decision. The manifests in `paths` become part of the commands. */
@@ -22,9 +23,11 @@ export async function recordPage(
 ): Promise<string> {
   const decision = RECORD_ID.test(name) ? await decisionOf(name, question) : readRecorded(name).decision;
   const files = paths.length > 0 ? paths : filesOf(name, question.found?.project);
+  const denied = deniedOf(decision, files, question);
   return decisionPage({
     decision,
-    denied: deniedOf(decision, files, question),
+    denied,
+    rejections: denied === undefined ? [] : await rejectionPart(denied),
     titleOf: (rule) => titleOf(rule, question),
   });
 }

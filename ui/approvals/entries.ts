@@ -112,6 +112,13 @@ const aboutWaiver = (request: WaiverRequest) => {
   } as const;
 };
 
+/** The usual ends of an approval, which are no fault of its signer. */
+const ENDED: Readonly<Partial<Record<keyof typeof WORDS, string>>> = {
+  revoked: 'it was revoked',
+  expired: 'it has expired since',
+  project: 'the Project has changed since',
+};
+
 /** The approvals and rejections of sets, and the approvals and revocations of waivers. */
 export function answersIn(
   { signed, standing }: Gathered,
@@ -163,7 +170,7 @@ export function answersIn(
     }
     const { comment, expires, imported } = one.statement.predicate;
     if (role === 'waiver' && request !== undefined) {
-      const unused = isRevoked(one) ? 'the approval was revoked' : 'the waiver does not rest on it';
+      const unused = isRevoked(one) ? 'it was revoked' : 'the waiver does not rest on it';
       const why =
         request.state === 'approved' && request.waiver?.approver === person && !isRevoked(one)
           ? undefined
@@ -177,8 +184,7 @@ export function answersIn(
     const own = alike.find((each) => each.id === id && each.person === person);
     const frame = { environment, setDigest: subject, time: now, asked: { authors: [] } };
     const excluded = duty && own ? exclusionsOf({ ...duty, given: alike }, frame)(own) : 'role';
-    const why =
-      excluded === 'revoked' ? 'the approval was revoked' : excluded && `${person} ${WORDS[excluded]}`;
+    const why = excluded && (ENDED[excluded] ?? `${person} ${WORDS[excluded]}`);
     return [
       { ...answer('approved', comment, why), ...ofSet, expires, source: imported && forgeText(imported) },
     ];

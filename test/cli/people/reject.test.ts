@@ -63,6 +63,10 @@ it('a rejection denies an approved set until its signer revokes it', async () =>
   });
   expect((await verify('--at', '2026-11-24T10:45:00Z')).exit).toBe(0);
 
+  expect((await shop.run(['explain', shop.path('r.json')])).out).toMatch(
+    /bob rejected it as "security".*"opens port 22".*countersign revoke \S*no\.json/s,
+  );
+
   const revoke = ['revoke', file, '--reason', 'talked it over', ...ENV];
   expect(await shop.as('carol', revoke)).toMatchObject({
     exit: 2,

@@ -116,6 +116,18 @@ it('counts approvals of its own statements, and not that of who asks', async () 
   ]);
 });
 
+it('denies an approved set that somebody has rejected', async () => {
+  shop = await shopWithPeople();
+  await sign('bob', ['approve', shop.path('job/web.yaml')]);
+  await sign('alice', ['reject', shop.path('job/web.yaml'), '--reason', 'not today']);
+  server = await serve(shop);
+  expect(await ask('job/web.yaml')).toMatchObject({
+    exit: 1,
+    rules: ['approval.rejected'],
+    out: expect.stringMatching(/alice rejected .*not today/),
+  });
+});
+
 it('lets through what the glass is broken for, and says so', async () => {
   shop = await shopWithPeople();
   const broken = await sign('bob', ['break-glass', '--incident', 'INC-1', '--for', '1h', '--reason', 'down']);

@@ -2,9 +2,11 @@
 // How changes, statements and the Project travel to a cluster, and what happens when the way fails.
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { openDatabase } from '../../../attest/ledger/postgres/connection.ts';
 import { openPublished } from '../../../attest/ledger/postgres/index.ts';
 import { changeItem } from '../../../project/changes/items.ts';
 import { readChange } from '../../../project/changes/read.ts';
+import { writeFault } from '../../../project/changes/stores/writable.ts';
 import { type ApiAnswer, field } from '../api.ts';
 import { expectParts, expectSame, type Tally } from '../checks/tally.ts';
 import type { Person } from '../delivery/office.ts';
@@ -99,6 +101,50 @@ export async function people(scene: Scene, { check }: Tally): Promise<void> {
       await announce(scene, 'bob', ['revoke', file, '--reason', 'it is over']);
       await scene.until('emergency', isDenied);
       return `in force after ${seconds} s`;
+    },
+  );
+  await check('a published rejection keeps a set from starting, until its signer revokes it', async () => {
+    const bundle = await bundleOf(scene, 'rejected');
+    await announce(scene, 'bob', ['reject', join(bundle, 'record.json'), '--reason', 'not today']);
+    const file = join(scene.office.folder, 'work', `statement-${statements}.json`);
+    await scene.publish(bundle);
+    const { message } = await scene.until('rejected', (answer) =>
+      answer.message.includes('approval.rejected'),
+    );
+    expectParts('denial', message, ['bob rejected it', 'not today']);
+    await announce(scene, 'bob', ['revoke', file, '--reason', 'today after all']);
+    await scene.until('rejected', isAllowed);
+    return undefined;
+  });
+  await check(
+    'the pages learn before a login whether a registry and a database accept statements',
+    async () => {
+      const readOnly = new URL(scene.ledger);
+      readOnly.username = 'reader';
+      const database = await openDatabase(scene.ledger, 1);
+      await database
+        .ask({
+          text: `CREATE ROLE reader LOGIN PASSWORD '${readOnly.password || 'reader'}'; GRANT USAGE ON SCHEMA countersign TO reader`,
+        })
+        .finally(database.close);
+      const faultAt = (kind: 'registry' | 'database', at: string) =>
+        writeFault({ kind, name: at, at }, () => ({
+          plainHttp: true,
+          privateHosts: [],
+          credentials: () => undefined,
+        }));
+      const registry = `oci://${scene.registry.host}/shop/changes`;
+      expectSame(
+        'writable',
+        [await faultAt('registry', registry), await faultAt('database', scene.ledger)],
+        [undefined, undefined],
+      );
+      expectParts('reader', (await faultAt('database', readOnly.href)) ?? '', ['may not write']);
+      scene.registry.isDown = true;
+      const fault = await faultAt('registry', registry);
+      scene.registry.isDown = false;
+      expectParts('down', fault ?? '', [scene.registry.host]);
+      return undefined;
     },
   );
   await check(

@@ -51,7 +51,7 @@ describe('the list', () => {
     const world = await open();
     const words = async (visitor = visitorWith()) => wordsOf(await world.get('/ui/approvals', visitor));
     expect(await words(as('bob'))).toMatch(
-      /^1 request waits for you, bob The oldest has waited 24 h.* 2 of 2 as security from you or carol/,
+      /^1 request waits for you, bob The oldest has waited 24 h.* 2 approvals as security from you or carol/,
     );
     expect(await words(as('alice'))).toMatch(
       /^Nothing waits for you, alice 1 request waits for other people/,
@@ -114,7 +114,7 @@ describe('an approval', () => {
     const second = await world.sign(world.change, 'carol', YES);
     expect([await stateOf(world), world.files()]).toEqual(['approved', ['approval', 'approval']]);
     expect(wordsOf(await world.get(second, as('carol')))).toMatch(
-      /Your approval is signed .* needs a new check.* Stored The Project’s folder/,
+      /Your approval is signed .* needs a new check.* Stored in the Project’s folder/,
     );
     expect(await world.get(`${receipt}/file`, as('dave'))).toMatchObject({
       kind: 'file',
@@ -246,7 +246,7 @@ describe('the signed file', () => {
     const world = await open({ project: `${PROJECT}recordSources: [{ledger: own}, {folder: missing}]` });
     world.current.found = { ...world.current.found, home: world.current.found.directory };
     expect(wordsOf(await world.post(world.change, as('bob'), NO))).toMatch(
-      /Not writable The Project’s folder .* published Project Writable The record source .*own ledger.* Not writable The record source .*missing/,
+      /Cannot be stored in the Project’s folder .* published Project Will be stored in the record source .*own ledger.* Cannot be stored in the record source .*missing/,
     );
     await world.sign(world.change, 'bob', NO);
     expect([world.files(), await stateOf(world)]).toEqual([[], 'rejected']);
@@ -312,7 +312,7 @@ describe('a waiver', () => {
     );
     expect((await exceptionsOf(world.site, 'all')).open).toEqual([]);
     await world.sign(page, 'bob', YES);
-    expect(wordsOf(await world.get(page, as('dave')))).toContain('Approved It counts until 31 Dec 2026');
+    expect(wordsOf(await world.get(page, as('dave')))).toContain('Approved. It counts until 31 Dec 2026');
     world.pass(13 * 24 * 60);
     const later = waiverOf(await world.sign(world.waive('pod.privileged'), 'dave', ASK));
     await world.sign(later, 'carol', YES);

@@ -445,6 +445,14 @@ describe('replicas and clusters', () => {
     expect([await rules('1'), await rules('2')]).toEqual([['record'], ['approved']]);
   });
 
+  it('a reinstatement does not start a rejected set', async () => {
+    const world = await openWorld();
+    const set = await world.publish([web()]);
+    await world.change(set, { startRefusal: { rule: 'approval.rejected', message: 'bob rejected it' } });
+    await world.order(reinstate([set], UID, world));
+    expect((await world.apply(web())).findings.map(({ rule }) => rule)).toEqual(['approval.rejected']);
+  });
+
   it('a reinstatement that is dated in the future does not count yet', async () => {
     const world = await openWorld();
     const set = await world.publish([web()]);

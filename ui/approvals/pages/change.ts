@@ -7,8 +7,6 @@ import {
   hiddenField,
   html,
   linesPart,
-  listed,
-  mark,
   type Part,
   plural,
   postForm,
@@ -46,7 +44,7 @@ export async function changePage(site: Site, visit: Visit): Promise<Reply> {
   const lines = [requesterLine(subject), ...approvalLines(shown, isOpen(subject) ? visitor : {})];
   const main = [
     headline({
-      above: BACK,
+      above: html`${BACK} <span aria-hidden="true">·</span> ${stageMark(change.stage)}`,
       title: `${name} to ${environment}`,
       lead: leadOf(subject, visitor),
       below: linesPart(lines),
@@ -83,10 +81,10 @@ function leadOf({ change, approvals }: ChangeSubject, visitor: Visitor): Part {
   const [rejection] = approvals.rejections;
   const jump = waitsFor(change, visitor) ? html` <a href="#answer">Go to your answer</a>` : undefined;
   if (rejection !== undefined && change.stage !== 'applied' && change.stage !== 'applying')
-    return html`${mark('deny', 'Rejected')} by ${listed(approvals.rejections.map(({ person }) => person))}: “${wordsPart(rejection.reason)}”`;
+    return html`${rejection.person} rejected it: “${wordsPart(rejection.reason)}”`;
   const remedy =
     change.remedy === undefined || jump !== undefined ? undefined : ` ${capitalised(change.remedy)}.`;
-  return html`${stageMark(change.stage)} ${change.note}${remedy}${jump}`;
+  return html`${change.note}${remedy}${jump}`;
 }
 
 function answerSection(

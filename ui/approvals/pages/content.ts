@@ -92,7 +92,7 @@ export function findingsSection(decision: DecisionPredicate, requests: readonly 
     return section(
       'No findings',
       'No rule denies or warns, and nothing is waived.',
-      html`<p>${mark('allow', 'Passed')} ${plural(decision.evaluated.rules, 'rule')} checked ${plural(decision.evaluated.objects, 'object')} on ${timePart(decision.time)}.</p>`,
+      html`<p>${mark('allow', 'Passed:')} ${plural(decision.evaluated.rules, 'rule')} checked ${plural(decision.evaluated.objects, 'object')} on ${timePart(decision.time)}.</p>`,
     );
   const heading = [
     blocking && plural(blocking, 'blocking finding'),

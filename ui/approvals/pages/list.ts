@@ -58,7 +58,11 @@ function waitingOf({ changes, requests }: Entries, visitor: Visitor): readonly W
     needs: change.approvals.roles
       .filter(({ given, count }) => given.length < count)
       .map(({ role, given, count, able }) =>
-        needsPart(`${count - given.length} of ${count} as ${role}`, able, visitor),
+        needsPart(
+          `${plural(count - given.length, given.length > 0 ? 'more approval' : 'approval')} as ${role}`,
+          able,
+          visitor,
+        ),
       ),
     isMine: waitsFor(change, visitor),
   }));
@@ -84,7 +88,7 @@ function waitingPart(
       { name: 'Environment', cell: (row) => row.environment },
       { name: 'Requested by', cell: (row) => row.requester ?? 'unknown' },
       { name: 'Still needs', cell: (row) => ({ text: '', shown: row.needs }) },
-      { name: 'Waiting for', cell: (row) => durationText(nowMs - row.since), isNumber: true },
+      { name: 'Waiting', cell: (row) => durationText(nowMs - row.since), isNumber: true },
     ],
     all.slice(from, from + ROWS),
   );
@@ -135,9 +139,13 @@ export async function listPage(site: Site, { visitor, query }: Visit): Promise<R
         ),
     section(
       isPerson ? 'Waits for others' : 'Waiting',
-      'The oldest request comes first.',
+      others.length > 0
+        ? 'The oldest request comes first.'
+        : isSure
+          ? 'No request waits here.'
+          : 'No request is known.',
       others.length === 0
-        ? [nonePart(site), mine.length > 0 && isSure ? csvOf('waiting') : undefined]
+        ? nonePart(site)
         : [
             waitingPart(others, { label: 'Waits for others', name: 'others', query, nowMs }),
             isSure ? csvOf('waiting') : undefined,

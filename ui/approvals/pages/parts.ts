@@ -36,10 +36,7 @@ export const refusalPart = ({ message, hint }: UiError): Html =>
 export const troublesPart = (troubles: readonly string[]): Part =>
   troubles
     .slice(0, 5)
-    .map(
-      (text) =>
-        html`<p class="notice" role="status">${mark('error', 'Incomplete')} ${capitalised(text)}.</p>`,
-    );
+    .map((text) => html`<p class="notice" role="status">${mark('error', 'Incomplete:')} ${text}.</p>`);
 
 /** The commands that do the same as a form. */
 export const commandsPart = (
@@ -63,10 +60,12 @@ const ANSWERS = {
   revoked: mark('deny', 'Revoked'),
 } as const;
 
-function answerPart({ state, counts, why, source }: Entry): Html {
-  const word = counts ? ANSWERS[state] : html`<span class="quiet">${capitalised(state)}</span>`;
-  const note = why === undefined ? undefined : html`<small>Does not count now: ${why}</small>`;
-  return html`${word}${source === undefined ? undefined : html`<small>Imported from ${source}. It covers that, not these objects</small>`}${note}`;
+function answerPart({ state, counts, why, source, comment }: Entry, longest: number): Html {
+  const word = counts ? ANSWERS[state] : html`<span class="quiet">${capitalised(state)}, but ${why}</span>`;
+  const said =
+    comment &&
+    html`<small>“${wordsPart(comment.length > longest ? `${comment.slice(0, longest)}…` : comment)}”</small>`;
+  return html`${word}${source && html`<small>Imported: it covers ${source}, not these objects</small>`}${said}`;
 }
 
 /** The name of a change or waiver with its link. A set without a known check has only its digest. */
@@ -91,13 +90,8 @@ export function answersTable(entries: readonly Entry[], isNamed: boolean): Table
         ? [shown('Subject', (entry) => html`${namePart(entry)}<small>in ${entry.environment}</small>`)]
         : []),
       signer,
-      shown('Answer', answerPart),
+      shown('Answer', (entry) => answerPart(entry, isNamed ? 160 : Number.POSITIVE_INFINITY)),
       shown('Time', ({ time }) => timePart(time)),
-      shown(
-        'Comment',
-        ({ comment }) =>
-          comment && wordsPart(isNamed && comment.length > 160 ? `${comment.slice(0, 160)}…` : comment),
-      ),
     ],
     entries,
   );

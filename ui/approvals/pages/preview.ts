@@ -40,7 +40,7 @@ export function previewPage(site: Site, visitor: Visitor, { plan, bytes, time, p
         ? 'Nothing is signed yet. Your login at the provider signs the statement below, and nothing else.'
         : html`${mark('warn', 'This server cannot store the signed file.')} You can still sign, but you must then download the file and deliver it yourself.`,
     }),
-    section('The statement', 'These are its members in words.', meaningPart(plan.draft)),
+    section('The statement', 'The same content as in the bytes below, in words.', meaningPart(plan.draft)),
     section(
       `The ${bytes.length} bytes`,
       'The provider puts their digest into your ID token as the nonce. The token is your signature.',
@@ -54,7 +54,7 @@ export function previewPage(site: Site, visitor: Visitor, { plan, bytes, time, p
     section(
       'Your signature',
       `This page is valid for ${PREVIEW_MINUTES} minutes.`,
-      html`<div class="stack">${linesPart([{ kind: 'yours', name: visitor.name, note: `Signs the ${plan.draft.kind} for ${plan.draft.predicate.environment}` }])}${form}</div>`,
+      html`<div class="stack approvals-line">${linesPart([{ kind: 'yours', name: visitor.name, note: `Signs the ${plan.draft.kind} for ${plan.draft.predicate.environment}` }])}${form}</div>`,
     ),
   ];
   return { kind: 'page', title, current: 'approvals', main };

@@ -65,8 +65,8 @@ export function placesPart(site: Site, places: readonly Place[], isStored: boole
   const good = writableOf(places);
   const items = places.map(({ name, fault }) =>
     fault === undefined
-      ? html`<li>${mark('allow', isStored ? 'Stored' : 'Writable')} ${capitalised(name)}</li>`
-      : html`<li>${mark('error', isStored ? 'Not stored' : 'Not writable')} ${capitalised(name)}: ${fault}</li>`,
+      ? html`<li>${mark('allow', isStored ? 'Stored in' : 'Will be stored in')} ${name}</li>`
+      : html`<li>${mark('error', isStored ? 'Not stored in' : 'Cannot be stored in')} ${name}: ${fault}</li>`,
   );
   const list =
     items.length === 0

@@ -96,7 +96,7 @@ export async function statementPage(site: Site, visit: Visit, receipts: Receipts
       lead: isRead
         ? await effectOf(site, shown)
         : html`${mark('warn', 'It does not count yet.')} ${isLost ? 'This server could not store it. Download it now, because a restart loses it.' : 'The server has not read the file.'}`,
-      below: linesPart([{ kind: imported ? 'done' : 'pen', name: person, note }]),
+      below: html`<div class="approvals-line">${linesPart([{ kind: imported ? 'done' : 'pen', name: person, note }])}</div>`,
     }),
     troublesPart(gathered.standing.unverified),
     section(
@@ -104,7 +104,11 @@ export async function statementPage(site: Site, visit: Visit, receipts: Receipts
       html`With this file, <code>verify record --approvals</code> checks the signature offline.`,
       html`<div class="stack">${download}${receipt && (isLost || writableOf(receipt.places).length > 0) ? placesPart(site, receipt.places, true) : undefined}</div>`,
     ),
-    section('The statement', 'These are its members in words.', meaningPart({ kind, ...statement })),
+    section(
+      'The statement',
+      'The same content as in the bytes below, in words.',
+      meaningPart({ kind, ...statement }),
+    ),
     section(
       'The signed bytes',
       'The digest of these bytes is the id of the statement.',
@@ -121,7 +125,7 @@ async function effectOf(site: Site, { signed, gathered }: Shown): Promise<Part> 
   const digest = signed.statement.subject[0]?.digest.sha256 ?? '';
   const { requests } = await requestsIn(site, environment);
   const request = requests.find(({ id }) => id === digest || id === signed.id);
-  if (revocationsOf(gathered.signed)(signed)) return html`${mark('deny', 'Revoked')} It no longer counts.`;
+  if (revocationsOf(gathered.signed)(signed)) return html`${mark('deny', 'Revoked.')} It no longer counts.`;
   if (request !== undefined) {
     const link = html`<a href="${ADDRESSES.waiver(environment, request.id)}">The waiver of ${request.rule}</a>`;
     if (request.state === 'waiting')
@@ -140,11 +144,12 @@ async function effectOf(site: Site, { signed, gathered }: Shown): Promise<Part> 
   if (own === undefined) return `Its signature is valid in ${environment}.`;
   const [entry, change] = [await completed(site, own), await site.changes.find(environment, digest)];
   const name = change === undefined ? 'Its set' : html`<a href="${entry.href}">${change.name}</a>`;
-  if (!entry.counts) return html`It does not count now: ${entry.why}.${change && html` See ${name}.`}`;
+  if (!entry.counts)
+    return html`It does not count now, because ${entry.why}.${change && html` See ${name}.`}`;
   if (signed.kind === 'rejection')
-    return html`${mark('deny', 'Rejected')} ${name} cannot be released or started in ${environment} until ${signed.person} revokes this.`;
+    return html`${mark('deny', 'Rejected.')} ${name} cannot be released or started in ${environment} until ${signed.person} revokes this.`;
   if (change === undefined) return html`No check of its set is in this ledger.`;
-  return html`${mark('allow', 'Approved')} ${name}: ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
+  return html`${mark('allow', 'Approved.')} ${name}: ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
 }
 
 function revokeSection(site: Site, { visitor }: Visit, { kind, id, person, statement }: Signed): Part {

@@ -71,15 +71,15 @@ export async function waiverPage(site: Site, visit: Visit): Promise<Reply> {
 
 function leadOf({ state, waiver, expires }: WaiverRequest, isSure: boolean): Part {
   if (state === 'waiting')
-    return html`${mark('waits', 'Waiting')} It counts once a second person has approved it.`;
+    return html`${mark('waits', 'Waiting.')} It counts once a second person has approved it.`;
   if (state === 'expired') return html`It expired on ${timePart(expires)}, so the rule denies again.`;
   if (state === 'revoked')
-    return html`${mark('deny', 'Revoked')} It no longer counts, and cannot be approved.`;
+    return html`${mark('deny', 'Revoked.')} It no longer counts, and cannot be approved.`;
   if (state === 'invalid')
-    return html`${mark('error', 'Invalid')} It can never count: the Project allows no such waiver.`;
+    return html`${mark('error', 'Invalid.')} It can never count: the Project allows no such waiver.`;
   if (!isSure)
-    return html`${mark('error', 'Suspended')} No waiver counts while a statement cannot be read or verified.`;
-  return html`${mark('waived', 'Approved')} It counts until ${timePart(waiver?.expires ?? expires)}.`;
+    return html`${mark('error', 'Suspended.')} No waiver counts while a statement cannot be read or verified.`;
+  return html`${mark('waived', 'Approved.')} It counts until ${timePart(waiver?.expires ?? expires)}.`;
 }
 
 function secondLine({ state, waiver, able }: WaiverRequest, { person = '' }: Visitor): SignatureLine {
@@ -141,7 +141,7 @@ function scopeSection(site: Site, { request, requests }: WaiverSubject): Part {
     ],
   ]);
   const broad = notePart(
-    html`<p>${mark('warn', 'Broad')} It covers every object of this kind in the namespace, also future ones.</p>`,
+    html`<p>${mark('warn', 'Broad.')} It covers every object of this kind in the namespace, also future ones.</p>`,
   );
   return section(
     isBroad ? 'One rule, many objects' : 'One rule, one object',

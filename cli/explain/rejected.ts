@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// Explains a rejection. A record has no messages, so signer and reason come from the Project's folder of statements.
+import { relative } from 'node:path';
+import { EngineError } from '../../engine/index.ts';
+import { REJECTED_RULE, rejectedText, rejectionsOfSet } from '../../engine/people/index.ts';
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { oneLine } from '../../pages/escape/log.ts';
+import { commandLine } from '../../pages/escape/shell.ts';
+import { gatherFor } from '../../project/people/standing.ts';
+import type { Denied } from './ways.ts';
+
+const isRejected = ({ findings }: DecisionPredicate): boolean =>
+  findings.some(({ rule, result }) => rule === REJECTED_RULE && result === 'fail');
+
+const RULE =
+  'Only the person who rejected the change can lift that. Changed objects are a new set, which nobody has rejected.';
+
+/** The paragraphs about the rejections of a denied change. Empty if it was not rejected. */
+export async function rejectionPart(denied: Denied): Promise<readonly string[]> {
+  const { decision, found, environment, signingOf, project, now } = denied;
+  if (!isRejected(decision)) return [];
+  const gathered = await gatherFor({ found, environment, folders: [], now }).catch((error: unknown) => {
+    if (error instanceof EngineError) return error;
+    throw error;
+  });
+  if (gathered instanceof EngineError)
+    return [RULE, `The rejection cannot be shown: ${oneLine(gathered.message)}.`];
+  const rejections = rejectionsOfSet(gathered.standing.approvals, decision.set.digest.sha256);
+  if (rejections.length === 0)
+    return [
+      RULE,
+      "The Project's folder has no rejection of these objects in force. It was revoked, or it is in a record source; the denial itself names the person.",
+    ];
+  return [
+    RULE,
+    ...rejections.flatMap((one) => {
+      const file =
+        gathered.signed.find(({ id, person }) => id === one.id && person === one.person)?.file ?? 'FILE';
+      const words = [
+        'countersign',
+        'revoke',
+        relative('.', file),
+        '--reason',
+        'REASON',
+        '--env',
+        environment.name,
+      ];
+      return [
+        oneLine(rejectedText(one, 'it')),
+        ['```sh', commandLine([...words, ...signingOf(one.person), ...project]), '```'].join('\n'),
+      ];
+    }),
+  ];
+}
