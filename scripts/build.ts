@@ -70,6 +70,7 @@ const THREADS = {
   applied_worker: 'webhook/applied/applied_worker.ts',
   reading_worker: 'webhook/delivery/reading_worker.ts',
   auditing_worker: 'webhook/audit/auditing_worker.ts',
+  compliance_worker: 'ui/compliance/compliance_worker.ts',
   proving_worker: 'webhook/claims/proving_worker.ts',
   site_worker: 'ui/server/site_worker.ts',
   diff_worker: 'ui/diff/diff_worker.ts',

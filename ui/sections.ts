@@ -2,6 +2,7 @@
 // The sections of the site. A new subject is a new row.
 
 import { approvalsSection } from './approvals/index.ts';
+import { complianceSection } from './compliance/index.ts';
 import { decisionsSection } from './decisions/index.ts';
 import { deploymentsSection } from './deployments/index.ts';
 import { liveSection } from './live/index.ts';
@@ -14,6 +15,7 @@ const SECTIONS: readonly ((site: Site) => Section)[] = [
   deploymentsSection,
   approvalsSection,
   decisionsSection,
+  complianceSection,
   policiesSection,
 ];
 

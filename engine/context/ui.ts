@@ -38,6 +38,8 @@ export interface UiSettings {
   readonly viewers?: readonly ViewerRule[];
   readonly jobs?: readonly JobRule[];
   readonly clusterUser?: ClusterUserRule;
+  /** The frameworks of the compliance pages: shipped ones by name, and files relative to the Project. Absent: all shipped ones. */
+  readonly frameworks?: readonly string[];
 }
 
 /** Kubernetes reserves the users and groups with this prefix for itself. */

@@ -46,6 +46,9 @@ export interface Framework {
 
 const NAME = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
+/** Whether a value of `--framework` is the name of a shipped framework, and not a file. */
+export const isFrameworkName = (asked: string): boolean => NAME.test(asked);
+
 /** The names of the shipped frameworks. */
 export const shippedFrameworks = (policies: string): readonly string[] =>
   readdirSync(join(policies, 'controls'))
@@ -57,7 +60,7 @@ export const shippedFrameworks = (policies: string): readonly string[] =>
  * @throws {EngineError} INPUT_UNREADABLE | POLICY_METADATA
  */
 export function readFramework(asked: string, policies: string, reader: YamlReader): Framework {
-  const file = NAME.test(asked) ? shippedFile(asked, policies) : asked;
+  const file = isFrameworkName(asked) ? shippedFile(asked, policies) : asked;
   const source = readSource(file);
   const [document] = readDocuments([source], reader);
   if (document === undefined) throw malformed(file, []);

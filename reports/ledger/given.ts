@@ -34,6 +34,23 @@ export function givenAt({ found, state, now }: GivenPlace, stated?: string): Giv
   return { ...(keys.length === 0 ? file : narrowed(file, keys)), now };
 }
 
+/** Leaves out the keys and the names of all other environments, for a report whose reader may not see them. */
+export function givenFor({ trust, text, now }: Given, environments: readonly string[]): Given {
+  const keys = trust.keys
+    .map((key) => ({
+      ...statedOf(key),
+      environments: key.environments.includes('*') ? ['*'] : common(key.environments, environments),
+    }))
+    .filter((key) => key.environments.length > 0);
+  return { ...written({ ...rootOf(text), keys }), now };
+}
+
+/** The logs of a trust file. */
+function rootOf(text: string): object {
+  const { logs, finals }: { readonly logs: unknown; readonly finals?: unknown } = parseJson(text);
+  return { logs, ...(finals === undefined ? {} : { finals }) };
+}
+
 type Written = Pick<Given, 'trust' | 'text'>;
 
 /** A trust file with these members, read and as text. @throws {AttestError} TRUST_SHAPE */
@@ -63,8 +80,7 @@ type Key = Trust['keys'][number];
  * a key, the stricter limits hold.
  */
 function narrowed({ trust, text }: Written, projectKeys: ProjectKeys): Written {
-  const { logs, finals }: { readonly logs: unknown; readonly finals?: unknown } = parseJson(text);
-  const root = { logs, ...(finals === undefined ? {} : { finals }) };
+  const root = rootOf(text);
   const own = written({ ...root, keys: projectKeys }).trust.keys;
   const isStated = own.some(({ uses }) => uses.includes('record'));
   const [keys, others] = isStated ? [own, trust.keys] : [trust.keys, own];

@@ -23,6 +23,11 @@ export interface FileList {
   readonly files: number;
 }
 
+export const listOf = (files: readonly OutFile[]): FileList => ({
+  sha256: hash('sha256', sumsOf(files.map(bytesOf))),
+  files: files.length,
+});
+
 /** The statement that signs a list of files. */
 export const reportStatement = ({ sha256, files }: FileList, now: Date): Uint8Array =>
   Buffer.from(

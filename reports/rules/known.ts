@@ -28,6 +28,7 @@ import type { Found } from '../../project/project.ts';
 import type { RecordedRules } from './recorded.ts';
 
 const DEADLINE_MS = 60_000;
+const ALL_NAMESPACES: Namespaces = { names: [], all: true };
 
 /** Rules of the engine itself, which are in no policy. */
 export const OWN_RULES: readonly string[] = [
@@ -49,7 +50,10 @@ export const OWN_RULES: readonly string[] = [
 ] satisfies readonly FindingCode[];
 
 /** The metadata of a rule that reports use. */
-export type RuleMetadata = Pick<Rule, 'title' | 'controls' | 'evidenceFrom' | 'actsAt' | 'fileTypes'>;
+export type RuleMetadata = Pick<
+  Rule,
+  'title' | 'controls' | 'evidenceFrom' | 'actsAt' | 'fileTypes' | 'effectiveOn'
+>;
 
 /** The rules of one policy, and the files that define them. */
 export interface RulesWithSources {
@@ -74,6 +78,8 @@ export interface KnownRules {
 export interface RulesQuestion {
   /** Policies besides those of the Project, as `--policy` names them. */
   readonly policies: readonly string[];
+  /** The `--policy` of a server. As with the Project's policies, one that cannot be read only warns. */
+  readonly served?: readonly string[];
   readonly bundles: BundleSettings;
   /** Is told about a policy of the Project that cannot be read. */
   readonly warn: (text: string) => void;
@@ -118,7 +124,7 @@ export async function findRules(question: RulesQuestion): Promise<KnownRules> {
 async function rulesOfToday(
   question: RulesQuestion,
 ): Promise<{ readonly shipped: readonly Rule[]; readonly own: readonly RulesWithSources[] }> {
-  const { policies, warn, installation, found } = question;
+  const { policies, served = [], warn, installation, found } = question;
   const toolchain = openRegoToolchain({ directory: installation.toolchain, deadlineMs: DEADLINE_MS });
   try {
     const files = readRegoSources(join(installation.policies, 'rules'));
@@ -128,10 +134,18 @@ async function rulesOfToday(
       const sources = inVersion(await sourcesAt(path, question), version);
       own.push({ sources, rules: await rulesFrom(sources, namespaces, { toolchain, installation }) });
     };
-    for (const path of policies) await read(path, { names: [], all: true });
-    for (const { path, namespaces: names, regoVersion } of found?.project.policies ?? [])
+    for (const path of policies) await read(path, ALL_NAMESPACES);
+    const optional = [
+      ...served.map((path) => ({ path, namespaces: ALL_NAMESPACES, regoVersion: undefined })),
+      ...(found?.project.policies ?? []).map(({ path, namespaces: names, regoVersion }) => ({
+        path,
+        namespaces: names === undefined ? DEFAULT_NAMESPACES : { names, all: false },
+        regoVersion,
+      })),
+    ];
+    for (const { path, namespaces, regoVersion } of optional)
       try {
-        await read(path, names === undefined ? DEFAULT_NAMESPACES : { names, all: false }, regoVersion);
+        await read(path, namespaces, regoVersion);
       } catch (error) {
         // A report about the past must not need a registry, nor policies of today that compile.
         if (!(error instanceof EngineError || error instanceof AttestError)) throw error;

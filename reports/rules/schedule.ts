@@ -10,7 +10,7 @@ import { enforcementsOf } from '../../project/policies/settings.ts';
 export type Stages = Partial<Schedule>;
 
 /** Finds the stages of a rule. `rule` is undefined if its metadata is not known. */
-export type FindStages = (code: string, rule: Rule | undefined) => Stages;
+export type FindStages = (code: string, rule: Pick<Rule, 'effectiveOn'> | undefined) => Stages;
 
 /** Returns the stages of the rules for each environment of the Project. */
 export function stagesIn(

@@ -31,14 +31,17 @@ export interface Jobs<Question, Answer> {
   withKey(scope: Scope, key: string): readonly Job<Answer>[];
   /** Undefined if the job is no longer kept, or if another scope asked for it. */
   find(scope: Scope, id: string): Job<Answer> | undefined;
+  /** The question of a job that `find` finds. */
+  questionOf(scope: Scope, id: string): Question | undefined;
   /** Resolves when no job waits or runs. */
   idle(): Promise<void>;
   close(): Promise<void>;
 }
 
-interface Entry<Answer> {
+interface Entry<Question, Answer> {
   readonly owner: string;
   readonly key: string;
+  readonly question: Question;
   job: Job<Answer>;
 }
 
@@ -58,7 +61,7 @@ export function openJobs<Question, Answer>(
   const limits = { ...LIMITS, ...stated };
   const closed = new AbortController();
   /** The newest first. */
-  let entries: readonly Entry<Answer>[] = [];
+  let entries: readonly Entry<Question, Answer>[] = [];
   let last = Promise.resolve();
 
   function prune(): void {
@@ -73,13 +76,13 @@ export function openJobs<Question, Answer>(
   // Without this timer, a result would stay in memory until the next visit.
   const pruning = setInterval(prune, 60_000).unref();
 
-  function own(scope: Scope): readonly Entry<Answer>[] {
+  function own(scope: Scope): readonly Entry<Question, Answer>[] {
     prune();
     const owner = ownerOf(scope);
     return entries.filter((entry) => entry.owner === owner);
   }
 
-  async function outcomeOf(entry: Entry<Answer>, question: Question): Promise<Outcome<Answer>> {
+  async function outcomeOf(entry: Entry<Question, Answer>, question: Question): Promise<Outcome<Answer>> {
     if (closed.signal.aborted) return failed('JOB_STOPPED', 'the server is stopping');
     const working = { id: entry.job.id, askedAt: entry.job.askedAt, state: 'working' } as const;
     entry.job = working;
@@ -96,7 +99,7 @@ export function openJobs<Question, Answer>(
     return isTooLarge ? failed('JOB_TOO_LARGE', 'the result is too large to keep') : outcome;
   }
 
-  async function finish(entry: Entry<Answer>, question: Question): Promise<void> {
+  async function finish(entry: Entry<Question, Answer>, question: Question): Promise<void> {
     const outcome = await outcomeOf(entry, question).catch(
       (error: unknown) => ({ state: 'failed', failure: failureOf(error) }) as const,
     );
@@ -111,13 +114,14 @@ export function openJobs<Question, Answer>(
       if (entries.filter(({ job }) => !('endedAt' in job)).length > limits.waiting)
         throw new UiError('UI_UNAVAILABLE', 'too many reports are being made', 'try again in a minute');
       const job = { id: randomUUID(), askedAt: now(), state: 'waiting' } as const;
-      const entry: Entry<Answer> = { owner: ownerOf(scope), key, job };
+      const entry: Entry<Question, Answer> = { owner: ownerOf(scope), key, question, job };
       entries = [entry, ...entries];
       last = last.then(() => finish(entry, question));
       return job;
     },
     withKey: (scope, key) => own(scope).flatMap((entry) => (entry.key === key ? [entry.job] : [])),
     find: (scope, id) => own(scope).find(({ job }) => job.id === id)?.job,
+    questionOf: (scope, id) => own(scope).find(({ job }) => job.id === id)?.question,
     idle: () => last,
     async close() {
       clearInterval(pruning);

@@ -15,7 +15,7 @@ import { assessProject } from '../../../reports/controls/assess.ts';
 import { controlsCsv } from '../../../reports/controls/csv.ts';
 import { readFramework, shippedFrameworks } from '../../../reports/controls/framework.ts';
 import { controlsOscal } from '../../../reports/controls/oscal.ts';
-import type { Span } from '../../../reports/ledger/recorded.ts';
+import { DEFAULT_DAYS, recentSpan } from '../../../reports/controls/period.ts';
 import type { Args, Verb } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { LEDGER_FLAGS } from '../../flags/ledger.ts';
@@ -34,9 +34,6 @@ const FORMATS = new Map<string, Writer>([
   ['csv', controlsCsv],
   ['oscal', controlsOscal],
 ]);
-
-const DEFAULT_DAYS = 90;
-const DAY_MS = 86_400_000;
 
 export const reportControls: Verb = {
   name: 'report controls',
@@ -94,11 +91,6 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   if (refusal !== undefined) throw refusal;
   return statusOfAll(results) === 'covered' ? 0 : 1;
 }
-
-const recentSpan = (now: Date): Span => ({
-  from: new Date(now.getTime() - DEFAULT_DAYS * DAY_MS),
-  to: new Date(now.getTime() + 1),
-});
 
 async function assess(
   subject: Omit<Subject, 'found' | 'place' | 'project'>,

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// Keeps the last assessment of each scope and period, says whether it is out of date, and starts the next one.
+import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
+import { type Job, type JobFailure, openJobs } from '../jobs/index.ts';
+import { type Scope, type Site, UiError } from '../site/index.ts';
+import type { Assessed } from './result.ts';
+import type { Runners } from './runners.ts';
+import { type Period, settingOf } from './work/setting.ts';
+
+/** The last assessment of a period. */
+export interface Latest {
+  readonly assessed: Assessed;
+  /** Why it may be out of date; absent if nothing has changed since. */
+  readonly outdated?: 'records' | 'project' | 'age';
+  /** The job that makes the next one. */
+  readonly next?: Job<Assessed>;
+  /** Why the last attempt at a newer one failed. */
+  readonly failure?: JobFailure;
+}
+
+export interface Assessments {
+  /** The last assessment, or the job of the first one. @throws {UiError} UI_UNAVAILABLE if there is neither and the queue is full */
+  latest(scope: Scope, period: Period): Latest | { readonly first: Job<Assessed> };
+  idle(): Promise<void>;
+  close(): Promise<void>;
+}
+
+const MINUTE_MS = 60_000;
+/** Keys end and policies change without a record, so no assessment counts as current for longer. */
+const CURRENT_MS = 15 * MINUTE_MS;
+/** The least pause after a failure. Without it, the page that waits for a job would start the next one and never show the failure. */
+const RETRY_MS = 10_000;
+const LIMITS = { deadlineMs: 30 * MINUTE_MS, keptMs: 24 * 60 * MINUTE_MS };
+
+export function openAssessments(site: Site, run: Runners['assess']): Assessments {
+  const { now } = site.host;
+  let edition = 0;
+  const stopListening = site.updates.listen((subject) => {
+    if (subject === 'project') edition++;
+  });
+  // The time and the Project are taken when a job starts, because it may have waited for minutes.
+  const jobs = openJobs<{ readonly scope: Scope; readonly period: Period }, Assessed>(
+    ({ scope, period }, options) =>
+      run({ work: 'assess', setting: settingOf(site, scope), period, edition, now: now() }, options),
+    now,
+    LIMITS,
+  );
+
+  function outdatedBy(assessed: Assessed, scope: Scope, period: Period): Latest['outdated'] {
+    if (assessed.edition !== edition) return 'project';
+    if (hasNewRecords(site, assessed, scope, period)) return 'records';
+    return now().getTime() - Date.parse(assessed.at) > CURRENT_MS ? 'age' : undefined;
+  }
+
+  /** On a busy ledger an assessment is out of date when it ends. A pause of twice its duration leaves the processor to other work. */
+  function isDue(job: Job<Assessed>): boolean {
+    if (!('endedAt' in job)) return false;
+    const pauseMs = job.state === 'done' ? 2 * (job.endedAt.getTime() - Date.parse(job.answer.at)) : RETRY_MS;
+    return now().getTime() - job.endedAt.getTime() >= pauseMs;
+  }
+
+  return {
+    latest(scope, period) {
+      const key = `${period.from} ${period.to}`;
+      const start = (): Job<Assessed> => jobs.start(scope, key, { scope, period });
+      const known = jobs.withKey(scope, key);
+      const [newest] = known;
+      const assessed = known.find((job) => job.state === 'done')?.answer;
+      if (newest === undefined) return { first: start() };
+      if (assessed === undefined) return { first: isDue(newest) ? start() : newest };
+      const ended = known.find((job) => 'endedAt' in job);
+      const outdated = outdatedBy(assessed, scope, period) ?? (newest.state === 'done' ? undefined : 'age');
+      const next = outdated !== undefined && isDue(newest) ? unlessFull(start) : newest;
+      return {
+        assessed,
+        ...(outdated && { outdated }),
+        ...(next !== undefined && !('endedAt' in next) && { next }),
+        ...(ended?.state === 'failed' && { failure: ended.failure }),
+      };
+    },
+    idle: jobs.idle,
+    close: () => {
+      stopListening();
+      return jobs.close();
+    },
+  };
+}
+
+function unlessFull<T>(start: () => T): T | undefined {
+  try {
+    return start();
+  } catch (error) {
+    if (error instanceof UiError) return undefined;
+    throw error;
+  }
+}
+
+const MOST_OTHERS = 50;
+
+/** Whether the ledger has gained a decision or a coverage gap that concerns an assessment. Entries that are not indexed yet may be such. */
+function hasNewRecords(
+  { records }: Site,
+  { entries, from }: Assessed,
+  scope: Scope,
+  { to }: Period,
+): boolean {
+  const { done, total } = records.progress();
+  if (done < total && total > entries) return true;
+  const after = entries - 1;
+  const period = { from: Date.parse(from), to: to === undefined ? undefined : to - 1 };
+  if (records.list({ scope, kind: 'decision', ...period }, { limit: 1, after }).records.length > 0)
+    return true;
+  const others = records.list({ scope: 'all', kind: 'other' }, { limit: MOST_OTHERS, after }).records;
+  return (
+    others.length === MOST_OTHERS ||
+    others.some(({ predicateType }) => predicateType === DELIVERY_TYPES['coverage-gap'])
+  );
+}

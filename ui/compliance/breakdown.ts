@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tables that split the statuses of some controls by environment and by project.
+import { bytewise } from '../../engine/decide/finding.ts';
+import {
+  type Column,
+  emptyPart,
+  html,
+  type Part,
+  plural,
+  section,
+  type Table,
+  tableOf,
+} from '../../pages/parts/index.ts';
+import { withQuery } from '../site/index.ts';
+import { environmentText, pagedPart, projectText } from './frame.ts';
+import type { Cell } from './result.ts';
+import { type Counts, cellsOf, countsOf, decisionsIn, type Placed, type View } from './view.ts';
+
+/** One environment or project. */
+export interface Group {
+  readonly name: string;
+  readonly cells: readonly Cell[];
+}
+
+export const COUNT_COLUMNS: readonly Column<{ readonly counts: Counts | undefined }>[] = [
+  { name: 'Hold', isNumber: true, cell: ({ counts }) => counts?.covered },
+  { name: 'Have gaps', isNumber: true, cell: ({ counts }) => counts?.gap },
+  { name: 'Do not apply', isNumber: true, cell: ({ counts }) => counts?.['not applicable'] },
+];
+
+export const DECISIONS_COLUMN: Column<Group> = {
+  name: 'Decisions',
+  isNumber: true,
+  cell: ({ cells }) => decisionsIn(cells),
+};
+
+/** The first column of a table of groups. Each name links to the same page, narrowed to that group. */
+export function groupColumn(
+  { filter }: View,
+  path: string,
+  by: 'environment' | 'project',
+): Column<Pick<Group, 'name'>> {
+  const [title, textOf] = by === 'project' ? ['Project', projectText] : ['Environment', environmentText];
+  return {
+    name: title,
+    cell: ({ name }) => ({
+      text: name,
+      shown: html`<a href="${withQuery(path, { ...filter, [by]: name })}">${textOf(name)}</a>`,
+    }),
+  };
+}
+
+/** The projects with decisions in the chosen environments, by name. */
+export const projectsIn = ({ assessed, filter }: View): readonly Group[] =>
+  [...assessed.projects]
+    .filter(([name]) => (filter.project ?? name) === name)
+    .map(([name, slice]) => ({ name, cells: cellsOf(slice, filter) }))
+    .filter(({ cells }) => cells.length > 0)
+    .sort((a, b) => bytewise(a.name, b.name));
+
+/** The counts of the controls of some frameworks, by environment and by project. */
+export function breakdownOf(
+  view: View,
+  path: string,
+  frameworks: readonly Placed[],
+): { readonly tables: Record<'environments' | 'projects', Table>; sections(): Part } {
+  const counted = (group: Group) => ({ ...group, counts: countsOf(group.cells, frameworks) });
+  const environments = view.cells.map((cell) => counted({ name: cell.environment, cells: [cell] }));
+  const projects = projectsIn(view)
+    .map(counted)
+    .sort((a, b) => b.counts.gap - a.counts.gap);
+  const tableBy = (by: 'environment' | 'project', rows: typeof projects): Table =>
+    tableOf<(typeof rows)[number]>(
+      `Controls by ${by}`,
+      [groupColumn(view, path, by), DECISIONS_COLUMN, ...COUNT_COLUMNS],
+      rows,
+    );
+  const tables = {
+    environments: tableBy('environment', environments),
+    projects: tableBy('project', projects),
+  };
+  const finding = (rows: typeof projects, noun: string): string =>
+    gapsText(rows.filter(({ counts }) => counts.gap > 0).length, rows.length, noun);
+  return {
+    tables,
+    sections: () => [
+      section(
+        finding(environments, 'environment'),
+        'A gap in one environment counts as a gap of the control.',
+        pagedPart(view, path, 'environments', tables.environments),
+      ),
+      projectsSection(view, path, finding(projects, 'project'), tables.projects),
+    ],
+  };
+}
+
+/** `2 of 3 projects have gaps` */
+export function gapsText(gaps: number, all: number, noun: string): string {
+  if (all === 1) return `The ${noun} has ${gaps === 0 ? 'no gap' : 'gaps'}`;
+  return gaps === 0
+    ? `No ${noun} has a gap`
+    : `${gaps} of ${plural(all, noun)} ${gaps === 1 ? 'has' : 'have'} gaps`;
+}
+
+/** The section about projects. It is left out if the visitor has chosen one. */
+export function projectsSection(view: View, path: string, finding: string, table: Table): Part {
+  if (view.filter.project !== undefined) return undefined;
+  if (table.rows.length === 0)
+    return section('No project has a decision', 'Projects appear with their first record.', RECORD_HINT);
+  return section(
+    finding,
+    'Each repository or application is assessed by its own records alone. The most gaps come first.',
+    pagedPart(view, path, 'projects', table),
+  );
+}
+
+export const RECORD_HINT = emptyPart(
+  'Record the checks of your pipelines, or choose another period.',
+  'countersign check deploy/ --env production --application shop --record record.json',
+);

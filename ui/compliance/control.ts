@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page of one control: its status and why, its rules, its exceptions, and the records that prove it.
+import { type ControlAssessment, statusOfAll } from '../../pages/controls/assessment.ts';
+import { capitalised, html, type Part, plural, section, tableOf } from '../../pages/parts/index.ts';
+import { notFound, withQuery } from '../site/index.ts';
+import { PATHS } from './addresses.ts';
+import { DECISIONS_COLUMN, gapsText, groupColumn, projectsIn, projectsSection } from './breakdown.ts';
+import { exceptionsFor, exceptionsSection, exceptionsTable } from './exceptions.ts';
+import { environmentText, head, pagedPart, type Sheet, statusPart } from './frame.ts';
+import { homeLink } from './framework.ts';
+import { auditorSection } from './home.ts';
+import { recordsSection, recordsTable } from './proofs.ts';
+import { NONE, statusIn } from './result.ts';
+import { FIGURE_COLUMNS, processesTable, type Result, rulesSections, rulesTable } from './rules.ts';
+import { detailsIn, type Placed, type View } from './view.ts';
+
+const VERBS = { covered: 'holds', gap: 'has a gap', 'not applicable': 'does not apply' } as const;
+
+const statusCell = (status: ControlAssessment['status'], why?: string) => ({
+  text: status,
+  shown: html`<span class="compliance-status">${statusPart(status)}</span>${why && html`<small>${capitalised(why)}</small>`}`,
+});
+
+/** @throws {UiError} UI_NOT_FOUND */
+export function controlSheet(view: View, framework: Placed, id: string | undefined): Sheet {
+  const place = framework.controls.findIndex((one) => one.id === id);
+  const control = framework.controls[place];
+  if (control === undefined) throw notFound('the control', 'the page of the framework lists its controls');
+  const path = PATHS.control(framework.name, control.id);
+  const results = detailsIn(view, framework).flatMap(({ assessment, proofs, lenient }): Result[] => {
+    const own = assessment.controls[place];
+    return own === undefined
+      ? []
+      : [{ ...own, name: assessment.environment ?? NONE, proofs: proofs[place] ?? [], lenient }];
+  });
+  const status = statusOfAll(results);
+  const projects = projectsIn(view)
+    .map((group) => ({
+      ...group,
+      status: statusIn(group.cells, framework.place, place),
+      gaps: group.cells.filter((cell) => statusIn([cell], framework.place, place) === 'gap'),
+    }))
+    .sort((a, b) => b.gaps.length - a.gaps.length);
+  const exceptions = exceptionsFor(view, [control]);
+  const tables = {
+    environments: tableOf<Result>(
+      'Status by environment',
+      [
+        groupColumn(view, path, 'environment'),
+        { name: 'Status', cell: (one) => statusCell(one.status, one.reason) },
+        { name: 'Reason', only: 'csv', cell: ({ reason }) => reason },
+        ...FIGURE_COLUMNS,
+      ],
+      results,
+    ),
+    rules: rulesTable(view, results),
+    processes: processesTable(results),
+    records: recordsTable(results),
+    exceptions: exceptionsTable(exceptions),
+    projects: tableOf<(typeof projects)[number]>(
+      'Status by project',
+      [
+        groupColumn(view, path, 'project'),
+        { name: 'Status', cell: (one) => statusCell(one.status) },
+        {
+          name: 'Gaps in',
+          cell: ({ gaps }) => gaps.map(({ environment }) => environmentText(environment)).join(', '),
+        },
+        DECISIONS_COLUMN,
+      ],
+      projects,
+    ),
+  };
+  const gaps = results.filter((one) => one.status === 'gap');
+  const above = html`${homeLink(view)} / <a href="${withQuery(PATHS.framework(framework.name), view.filter)}">${framework.title}</a>`;
+  const lead = `${capitalised(control.title)}.${control.notCovered === undefined ? '' : ` Other evidence is needed for ${control.notCovered}.`}`;
+  const isPartly = gaps.length > 0 && gaps.length < results.length;
+  const where =
+    gaps.length > 2
+      ? plural(gaps.length, 'environment')
+      : gaps.map(({ name }) => environmentText(name)).join(' and ');
+  return {
+    title: `${control.id} of ${framework.title}`,
+    tables,
+    main: () => [
+      head(view, path, {
+        above,
+        title: `${control.id} ${VERBS[status]}${isPartly ? ` in ${where}` : ''}`,
+        lead,
+      }),
+      section(
+        results.length === 0
+          ? 'No decision was recorded'
+          : gapsText(gaps.length, results.length, 'environment'),
+        'A finding is let through if it was neither denied nor waived. One such finding makes a gap.',
+        html`<div class="stack">${pagedPart(view, path, 'environments', tables.environments)}${remedies(gaps)}</div>`,
+      ),
+      rulesSections(view, path, results, tables),
+      exceptionsSection(view, path, exceptions),
+      recordsSection(view, path, results, tables.records),
+      projectsSection(
+        view,
+        path,
+        gapsText(projects.filter((one) => one.status === 'gap').length, projects.length, 'project'),
+        tables.projects,
+      ),
+      auditorSection(view, framework.source),
+    ],
+  };
+}
+
+/** The next step for each reason that reports/controls gives for a gap. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [/could not be verified/, 'Check the trusted keys, and run countersign records verify.'],
+  [
+    /nothing was allowed or denied|no allowed .*was recorded/,
+    'Record the checks of the environment with --record.',
+  ],
+  [/rules not in use/, 'Add a pack with the rules of this control to the environment.'],
+  [/no known rule/, 'Name this control in the metadata of a rule, or show other evidence.'],
+  [/went through without a waiver: /, 'Fix the findings that were let through, or have them waived.'],
+  [
+    /went through without the rules/,
+    'The rules were in use for only a part of the period: choose a later first day.',
+  ],
+  [/no object passed/, 'Fix the objects, because each of them was waived or only warned about.'],
+  [/need evidence_from/, 'Add evidence_from to the metadata of the rules.'],
+  [/had a passed policy check/, 'Enforce all rules, and replace exemptions by signed waivers.'],
+  [/had full approval/, 'Require approvals in the environment.'],
+  [/had a verified requester/, 'Let pipelines prove the requester with an id token, and require approvals.'],
+];
+
+function remedies(gaps: readonly Result[]): Part {
+  const steps = REMEDIES.filter(([pattern]) => gaps.some(({ reason }) => pattern.test(reason)));
+  if (steps.length === 0) return undefined;
+  return html`<div><h3>To close the gap</h3><ul class="points">${steps.map(([, step]) => html`<li>${step}</li>`)}</ul></div>`;
+}

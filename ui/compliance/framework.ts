@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+// The page of one framework, and the files that `report controls` writes about it.
+import { type Assessment, type ControlAssessment, statusOfAll } from '../../pages/controls/assessment.ts';
+import { FOOT } from '../../pages/controls/report.ts';
+import { UNRECORDED } from '../../pages/controls/words.ts';
+import { commandLine } from '../../pages/escape/shell.ts';
+import {
+  type Column,
+  capitalised,
+  commandPart,
+  headline,
+  html,
+  type Part,
+  section,
+  type Table,
+  tableOf,
+} from '../../pages/parts/index.ts';
+import { controlsCsv } from '../../reports/controls/csv.ts';
+import { controlsOscal } from '../../reports/controls/oscal.ts';
+import { type Reply, UiError, withQuery } from '../site/index.ts';
+import { PATHS } from './addresses.ts';
+import { breakdownOf } from './breakdown.ts';
+import { exceptionsFor, exceptionsSection, exceptionsTable, exceptionsText } from './exceptions.ts';
+import { countsText, environmentText, head, pagedPart, type Sheet, statusPart } from './frame.ts';
+import { auditorSection, holdText } from './home.ts';
+import { detailsOf, NONE } from './result.ts';
+import { countsOf, detailsIn, type Placed, type View } from './view.ts';
+
+/** One control with its result in each chosen environment. */
+interface Row {
+  readonly id: string;
+  readonly title: string;
+  readonly results: readonly (ControlAssessment & { readonly environment: string })[];
+}
+
+/** With more environments, the page shows only the status of all together. */
+const MOST_COLUMNS = 4;
+const MOST_CONTROLS = 100;
+
+function reasonOf({ results }: Row): string {
+  const status = statusOfAll(results);
+  const deciding = results.filter((one) => one.status === status);
+  // The last environment is the closest to production.
+  const last = deciding.at(-1);
+  if (last === undefined) return 'No decision was recorded';
+  const isCommon = results.every(({ reason }) => reason === last.reason);
+  return isCommon ? capitalised(last.reason) : `In ${environmentText(last.environment)}: ${last.reason}`;
+}
+
+function controlsTable(view: View, framework: Placed): Table {
+  const details = detailsIn(view, framework);
+  const rows = framework.controls.map(
+    ({ id, title }, place): Row => ({
+      id,
+      title,
+      results: details.flatMap(({ assessment: { environment = NONE, controls } }) =>
+        controls.slice(place, place + 1).map((one) => ({ ...one, environment })),
+      ),
+    }),
+  );
+  const addressOf = (id: string, environment = view.filter.environment): string =>
+    withQuery(PATHS.control(framework.name, id), { ...view.filter, environment });
+  const statusCell = (id: string, results: Row['results'], environment?: string) => ({
+    text: statusOfAll(results),
+    shown: html`<a class="compliance-status" href="${addressOf(id, environment)}">${statusPart(statusOfAll(results))}</a>`,
+  });
+  const isSplit = view.cells.length > 1 && view.cells.length <= MOST_COLUMNS;
+  const columns: readonly Column<Row>[] = [
+    {
+      name: 'Control',
+      cell: (row) => ({
+        text: row.id,
+        shown: html`<a href="${addressOf(row.id)}">${row.id} ${capitalised(row.title)}</a><small>${reasonOf(row)}</small>`,
+      }),
+    },
+    { name: 'Title', only: 'csv', cell: ({ title }) => title },
+    { name: 'Status', ...(isSplit && { only: 'csv' }), cell: ({ id, results }) => statusCell(id, results) },
+    { name: 'Reason', only: 'csv', cell: reasonOf },
+    ...(isSplit ? view.cells : []).map(
+      ({ environment }, place): Column<Row> => ({
+        name: environmentText(environment),
+        cell: ({ id, results }) => statusCell(id, results.slice(place, place + 1), environment),
+      }),
+    ),
+  ];
+  return tableOf(`Controls of ${framework.title}`, columns, rows);
+}
+
+/** The command that gives the same statuses. */
+export function controlsCommand({ assessed, filter }: View, { source }: Placed): string {
+  const environment =
+    filter.environment === undefined || filter.environment === NONE ? [] : ['--env', filter.environment];
+  return commandLine([
+    'countersign',
+    'report',
+    'controls',
+    '--framework',
+    source,
+    '--from',
+    assessed.from,
+    '--to',
+    assessed.to,
+    ...environment,
+  ]);
+}
+
+export const homeLink = ({ filter }: View): Part =>
+  html`<a href="${withQuery(PATHS.home, filter)}">Compliance</a>`;
+
+/** The page of a framework that `report controls` refuses. It has no statuses, because a misspelt name may have dropped a requirement. */
+export const faultySheet = (view: View, framework: Placed): Sheet => ({
+  title: framework.title,
+  tables: {},
+  main: () => [
+    headline({
+      above: homeLink(view),
+      title: `${framework.title} cannot be assessed`,
+      lead: 'The mapping of rules to controls has faults.',
+    }),
+    section(
+      'Correct these names',
+      'The command shows the same faults.',
+      html`<div class="stack"><ul class="points">${framework.faults.map((fault) => html`<li>${fault}</li>`)}</ul>${commandPart(controlsCommand(view, framework))}</div>`,
+    ),
+  ],
+});
+
+export function frameworkSheet(view: View, framework: Placed): Sheet {
+  const path = PATHS.framework(framework.name);
+  const counts = countsOf(view.cells, [framework]);
+  const controls = controlsTable(view, framework);
+  const breakdown = breakdownOf(view, path, [framework]);
+  const exceptions = exceptionsFor(view, framework.controls);
+  const lead = html`${holdText(counts.covered, framework.controls.length)}${counts.gap === 0 ? ', and none has a gap' : undefined}.${exceptions.length === 0 ? undefined : html` The period has <a href="#exceptions">${exceptionsText(exceptions)}</a>.`}`;
+  const file = (name: string, text: string): Part =>
+    html`<a class="button" download href="${withQuery(`${path}/${name}`, view.filter)}">${text}</a>`;
+  const limits = [...framework.notCovered.map(({ title }) => title), UNRECORDED];
+  const same =
+    view.filter.project === undefined
+      ? html`<div><p>This command gives the same statuses:</p>${commandPart(controlsCommand(view, framework))}</div>`
+      : undefined;
+  return {
+    title: framework.title,
+    tables: { controls, ...breakdown.tables, exceptions: exceptionsTable(exceptions) },
+    main: () => [
+      head(view, path, { above: homeLink(view), title: framework.title, lead }),
+      section(
+        countsText(counts),
+        'Open a control to see its rules, its exceptions and the records that prove it.',
+        pagedPart(view, path, 'controls', controls, MOST_CONTROLS),
+      ),
+      breakdown.sections(),
+      exceptionsSection(view, path, exceptions),
+      auditorSection(
+        view,
+        framework.source,
+        [file('controls.csv', 'All figures as CSV'), file('oscal.json', 'OSCAL')],
+        same,
+      ),
+      section(
+        'Not covered',
+        'These subjects need evidence from other sources.',
+        html`<div class="stack"><ul class="points">${limits.map((limit) => html`<li>${capitalised(limit)}</li>`)}</ul><p class="quiet">${FOOT}</p></div>`,
+      ),
+    ],
+  };
+}
+
+/** The name of a download. It has the time of its assessment, so that an old file is not taken for a new one. */
+export const fileName = ({ assessed }: View, subject: string, extension: string): string =>
+  `${subject.replace(/[^\w.-]+/g, '-')}-${assessed.at.replace(/[-:]|\.\d+/g, '')}.${extension}`;
+
+/** The CSV or OSCAL file of `report controls`. @throws {UiError} UI_CONFLICT */
+export function reportFile(view: View, framework: Placed, format: 'csv' | 'oscal'): Reply {
+  if (framework.faults.length > 0 || view.cells.length === 0)
+    throw new UiError('UI_CONFLICT', 'there are no statuses to report', 'the page of the framework says why');
+  const { at, from, to } = view.assessed;
+  const environments = detailsOf(view.slice, framework.place)
+    .map(({ assessment }) => assessment)
+    .filter(({ environment = NONE }) => (view.filter.environment ?? environment) === environment);
+  const assessment: Assessment = { framework, from, to, environments };
+  const [extension, type, text] =
+    format === 'csv'
+      ? ['csv', 'text/csv; charset=utf-8', controlsCsv(assessment)]
+      : ['oscal.json', 'application/json', controlsOscal(assessment, new Date(at))];
+  return {
+    kind: 'file',
+    name: fileName(view, `controls-${framework.name}`, extension),
+    type,
+    bytes: Buffer.from(text),
+  };
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+// An assessment of all frameworks, as a thread hands it to the pages. Statuses are at hand, and their details are packed by project and
+// framework, so that 200 projects take little memory and a page unpacks only what it shows.
+import { deserialize, serialize } from 'node:v8';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import type { Enforcement } from '../../engine/decide/enforcement.ts';
+import {
+  type Assessment,
+  type ControlStatus,
+  type EnvironmentAssessment,
+  statusOfAll,
+} from '../../pages/controls/assessment.ts';
+import type { Case } from '../../reports/controls/cases.ts';
+import type { MappedControl } from '../../reports/controls/mapping.ts';
+
+/** The name under which records without a project, or without an environment, are counted. */
+export const NONE = '(none)';
+
+export interface ShownFramework extends Pick<Assessment['framework'], 'name' | 'title' | 'notCovered'> {
+  /** The value of `--framework`. */
+  readonly source: string;
+  readonly controls: readonly MappedControl[];
+  /** Faults for which `report controls` refuses the framework. A framework with faults has no statuses. */
+  readonly faults: readonly string[];
+}
+
+/** The records of one environment, of one project or of all. */
+export interface Cell {
+  readonly environment: string;
+  readonly decisions: number;
+  readonly invalid: number;
+  /** For each framework, one letter for each control. */
+  readonly statuses: readonly string[];
+}
+
+/** One framework in one environment. */
+export interface Details {
+  readonly assessment: EnvironmentAssessment;
+  /** For each control, the last decisions that show it at work. */
+  readonly proofs: readonly (readonly Case[])[];
+  /** The rules that the Project does not enforce fully today. */
+  readonly lenient: ReadonlyMap<string, Enforcement>;
+}
+
+/** The records of one project, or of all. */
+export interface Slice {
+  readonly cells: readonly Cell[];
+  /** For each framework, the packed `Details` of each cell. */
+  readonly details: readonly Uint8Array[];
+}
+
+/** One exception that decisions of the period used, or a gap in the coverage. */
+export interface UsedException {
+  readonly kind: 'waiver' | 'exemption' | 'break-glass' | 'not enforced' | 'coverage gap';
+  readonly environment: string;
+  /** Absent for a coverage gap, which concerns every project. */
+  readonly project?: string;
+  readonly rule?: string;
+  /** The id of a waiver or a break-glass statement; else the exception in words. */
+  readonly name: string;
+  readonly findings: number;
+  /** The last decision that used it. */
+  readonly last?: Case;
+}
+
+export interface Assessed {
+  /** The time of the assessment and its period, RFC 3339. `to` is not included. */
+  readonly at: string;
+  readonly from: string;
+  readonly to: string;
+  /** The size of the ledger then, and how often the Project had changed. */
+  readonly entries: number;
+  readonly edition: number;
+  readonly frameworks: readonly ShownFramework[];
+  readonly whole: Slice;
+  readonly projects: ReadonlyMap<string, Slice>;
+  readonly exceptions: readonly UsedException[];
+  /** Sentences about everything that this assessment lacks. */
+  readonly limits: readonly string[];
+}
+
+export const LETTERS = { covered: 'c', gap: 'g', 'not applicable': 'n' } as const;
+
+/** The status of one control in some cells together, as `statusOfAll` decides it: one gap makes a gap, and so do no cells. */
+export function statusIn(cells: readonly Cell[], framework: number, control: number): ControlStatus {
+  return statusOfAll(cells.map(({ statuses }) => BY_LETTER.get(statuses[framework]?.[control]) ?? GAP));
+}
+
+const GAP = { status: 'gap' } as const;
+const BY_LETTER = new Map<string | undefined, { readonly status: ControlStatus }>([
+  [LETTERS.covered, { status: 'covered' }],
+  [LETTERS['not applicable'], { status: 'not applicable' }],
+]);
+
+export const packDetails = (details: readonly Details[]): Uint8Array => deflateRawSync(serialize(details));
+
+export function detailsOf({ details }: Slice, framework: number): readonly Details[] {
+  const bytes = details[framework];
+  return bytes === undefined ? [] : deserialize(inflateRawSync(bytes));
+}

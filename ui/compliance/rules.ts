@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules and processes of one control, and the environments in which they are enforced.
+import type { ControlAssessment, Figures, RuleAssessment } from '../../pages/controls/assessment.ts';
+import {
+  type Column,
+  capitalised,
+  emptyPart,
+  html,
+  mark,
+  type Part,
+  plural,
+  section,
+  type Table,
+  tableOf,
+} from '../../pages/parts/index.ts';
+import type { Case } from '../../reports/controls/cases.ts';
+import { NO_FIGURES, plus } from '../../reports/controls/share.ts';
+import { ADDRESSES } from '../site/index.ts';
+import { decisionsAddress, environmentText, pagedPart } from './frame.ts';
+import type { Details } from './result.ts';
+import type { View } from './view.ts';
+
+/** One control in one environment. */
+export interface Result extends ControlAssessment, Pick<Details, 'lenient'> {
+  /** The name of the environment. */
+  readonly name: string;
+  readonly proofs: readonly Case[];
+}
+
+export const FIGURE_COLUMNS: readonly Column<Figures>[] = [
+  { name: 'Objects', isNumber: true, cell: ({ judged }) => judged },
+  { name: 'Denials', isNumber: true, cell: ({ denials }) => denials },
+  { name: 'Waivers', isNumber: true, cell: ({ waivers }) => waivers },
+  { name: 'Let through', isNumber: true, cell: ({ letThrough }) => letThrough },
+];
+
+const MODES = { deny: '', warn: ' (only warns today)', audit: ' (only records today)' } as const;
+
+/** One rule in all chosen environments, with those in which decisions used it. */
+interface Row extends Omit<RuleAssessment, 'isUsed'> {
+  readonly places: readonly string[];
+}
+
+function rowsOf(results: readonly Result[]): readonly Row[] {
+  const rows = (results[0]?.rules ?? []).map(({ code, title }, index): Row => {
+    const using = results.filter(({ rules }) => rules[index]?.isUsed);
+    return {
+      ...using.map(({ rules }): Figures => rules[index] ?? NO_FIGURES).reduce(plus, NO_FIGURES),
+      code,
+      title,
+      places: using.map(
+        ({ name, lenient }) => `${environmentText(name)}${MODES[lenient.get(code) ?? 'deny']}`,
+      ),
+    };
+  });
+  return rows.sort((a, b) => b.letThrough - a.letThrough || b.places.length - a.places.length);
+}
+
+const MOST_PLACES = 6;
+
+function placesPart(places: readonly string[]): Part {
+  if (places.length === 0) return html`<span class="quiet">not in use</span>`;
+  const more = places.length - MOST_PLACES;
+  return `${places.slice(-MOST_PLACES).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+export function rulesTable(view: View, results: readonly Result[]): Table {
+  const linked = (column: Column<Figures>): Column<Row> => ({
+    ...column,
+    cell: (row) => {
+      const count = column.cell(row);
+      if (column.name === 'Objects' || typeof count !== 'number' || count === 0) return count;
+      return {
+        text: count,
+        shown: html`<a href="${decisionsAddress(view, { rule: row.code })}">${count.toLocaleString('en-US')}</a>`,
+      };
+    },
+  });
+  return tableOf<Row>(
+    'Rules',
+    [
+      {
+        name: 'Rule',
+        cell: ({ code, title }) => ({
+          text: code,
+          shown: html`<a href="${ADDRESSES.rule(code)}">${capitalised(title)}</a><small><code>${code}</code></small>`,
+        }),
+      },
+      { name: 'Enforced in', cell: ({ places }) => ({ text: places.join(', '), shown: placesPart(places) }) },
+      ...FIGURE_COLUMNS.map(linked),
+    ],
+    rowsOf(results),
+  );
+}
+
+export const processesTable = (results: readonly Result[]): Table =>
+  tableOf(
+    'Processes',
+    [
+      { name: 'Process', cell: ({ name }) => name },
+      { name: 'Environment', cell: ({ environment }) => environmentText(environment) },
+      {
+        name: 'Followed',
+        cell: ({ isShown, reason }) => ({
+          text: isShown ? 'yes' : 'no',
+          shown: mark(isShown ? 'allow' : 'deny', `${isShown ? 'Yes' : 'No'}: ${reason}`),
+        }),
+      },
+      { name: 'Reason', only: 'csv', cell: ({ reason }) => reason },
+    ],
+    results.flatMap(({ name, processes }) => processes.map((one) => ({ ...one, environment: name }))),
+  );
+
+export function rulesSections(
+  view: View,
+  path: string,
+  results: readonly Result[],
+  { rules, processes }: Readonly<Record<'rules' | 'processes', Table>>,
+): Part {
+  const used = rowsOf(results).filter(({ places }) => places.length > 0).length;
+  const names = new Set(results.flatMap((one) => one.processes.map(({ name }) => name)));
+  const missed = new Set(
+    results.flatMap((one) => one.processes.flatMap(({ name, isShown }) => (isShown ? [] : [name]))),
+  );
+  const followed = names.size - missed.size;
+  return [
+    names.size === 0
+      ? undefined
+      : section(
+          `${followed} of ${names.size} ${names.size === 1 ? 'process' : 'processes'} ${followed === 1 ? 'was' : 'were'} followed`,
+          'Every allowed change must follow a process, in every environment.',
+          pagedPart(view, path, 'processes', processes),
+        ),
+    rules.rows.length > 0
+      ? section(
+          `${used} of ${plural(rules.rows.length, 'rule')} ${used === 1 ? 'was' : 'were'} in use`,
+          'A rule that is not in use proves nothing.',
+          pagedPart(view, path, 'rules', rules),
+        )
+      : names.size === 0 && results.length > 0
+        ? section(
+            'No rule names this control',
+            'Records cannot prove it yet.',
+            emptyPart(html`List the control under <code>custom.controls</code> in the metadata of a rule.`),
+          )
+        : undefined,
+  ];
+}

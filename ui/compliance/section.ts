@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+import { commandLine } from '../../pages/escape/shell.ts';
+import { filterForm, headline, section, type Table } from '../../pages/parts/index.ts';
+import { type Job, unfinishedPage } from '../jobs/index.ts';
+import { environmentsOf } from '../records/index.ts';
+import {
+  choiceIn,
+  notFound,
+  type Reply,
+  type Route,
+  type Section,
+  type Site,
+  sees,
+  UiError,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { type Filter, filterIn, PATHS, periodIn } from './addresses.ts';
+import { openAssessments } from './assessments.ts';
+import { RECORD_HINT } from './breakdown.ts';
+import { controlSheet } from './control.ts';
+import { openDownloads } from './downloads.ts';
+import { COMPLIANCE_STYLE, periodFields, type Sheet } from './frame.ts';
+import { faultySheet, fileName, frameworkSheet, reportFile } from './framework.ts';
+import { homeSheet } from './home.ts';
+import { inThreads, type Runners } from './runners.ts';
+import { frameworkIn, type Placed, type View, viewOf } from './view.ts';
+import { frameworksOf } from './work/setting.ts';
+
+/** The section, and a way to wait until it has no work. */
+export interface ComplianceSection extends Section {
+  idle(): Promise<void>;
+}
+
+export function complianceSection(site: Site, runners: Runners = inThreads(site.log)): ComplianceSection {
+  const assessments = openAssessments(site, runners.assess);
+  const downloads = openDownloads(site, runners);
+
+  /** A route that shows the last assessment. A file is refused until there is one, so that no script saves a page in its place. */
+  const route = (path: string, reply: (view: View, visit: Visit) => Reply, isFile = false): Route => ({
+    method: 'GET',
+    path,
+    handle: async (visit) => {
+      const { visitor, query, params, wantsCsv } = visit;
+      const filter = filterIn(query);
+      if (filter.environment !== undefined && !sees(visitor.scope, filter.environment))
+        throw notFound('the environment');
+      const latest = assessments.latest(visitor.scope, periodIn(query, site.host.now()));
+      if (!('first' in latest))
+        return reply(viewOf(latest, filter, query, environmentsOf(site, visitor.scope)), visit);
+      const { first } = latest;
+      if (isFile || wantsCsv) throw unavailable(first);
+      const own = path.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name] ?? ''));
+      return firstPage(site, first, own, filter);
+    },
+  });
+
+  const ofFramework =
+    (sheet: (view: View, framework: Placed, visit: Visit) => Sheet) =>
+    (view: View, visit: Visit): Reply => {
+      const framework = frameworkIn(view, visit.params['framework']);
+      return replyOf(
+        framework.faults.length > 0 ? faultySheet(view, framework) : sheet(view, framework, visit),
+        view,
+        visit,
+      );
+    };
+  const file =
+    (format: 'csv' | 'oscal') =>
+    (view: View, { params }: Visit): Reply =>
+      reportFile(view, frameworkIn(view, params['framework']), format);
+
+  const framework = `${PATHS.home}/frameworks/:framework`;
+  return {
+    routes: [
+      route(PATHS.home, (view, visit) => replyOf(homeSheet(view), view, visit)),
+      route(framework, ofFramework(frameworkSheet)),
+      route(`${framework}/controls.csv`, file('csv'), true),
+      route(`${framework}/oscal.json`, file('oscal'), true),
+      route(
+        `${framework}/controls/:control`,
+        ofFramework((view, one, { params }) => controlSheet(view, one, params['control'])),
+      ),
+      ...downloads.routes,
+    ],
+    style: COMPLIANCE_STYLE,
+    idle: async () => void (await Promise.all([assessments.idle(), downloads.idle()])),
+    close: async () => void (await Promise.all([assessments.close(), downloads.close()])),
+  };
+}
+
+/** The page, or the table that the parameter `table` names. Without it, the first table. */
+function replyOf({ title, tables, main }: Sheet, view: View, { wantsCsv, query }: Visit): Reply {
+  if (!wantsCsv) return { kind: 'page', title, current: 'compliance', main: main() };
+  const names = Object.keys(tables);
+  const name = choiceIn(query, 'table', names) ?? names[0] ?? '';
+  const table = tables[name];
+  if (table === undefined)
+    throw new UiError('UI_CONFLICT', 'there are no statuses to report', 'the page of the framework says why');
+  return { kind: 'csv', name: fileName(view, `compliance-${name}`, 'csv'), table: dated(table, view) };
+}
+
+/** A file lives on without its page, so each row says which period it covers and when that was assessed. */
+const dated = ({ label, columns, rows }: Table, { assessed: { from, to, at } }: View): Table => ({
+  label,
+  columns: [...columns, { name: 'From' }, { name: 'Before' }, { name: 'Assessed' }],
+  rows: rows.map((row) => [...row, from, to, at]),
+});
+
+const unavailable = (job: Job<unknown>): UiError =>
+  job.state === 'failed'
+    ? new UiError(
+        'UI_UNAVAILABLE',
+        `the assessment could not be made: ${job.failure.message}`,
+        job.failure.hint ?? 'try again later',
+      )
+    : new UiError('UI_UNAVAILABLE', 'the assessment is still being made', 'try again in a moment');
+
+/** The page while there is no assessment of the period. */
+function firstPage(site: Site, job: Job<unknown>, path: string, filter: Filter): Reply {
+  const again = filterForm(path, periodFields(filter));
+  if (job.state === 'failed' && job.failure.code === 'INPUT_EMPTY') {
+    const title = 'No records to assess';
+    const main = [
+      headline({
+        title,
+        lead: 'This period has no decision in the environments that you see, so no control is proved.',
+        below: again,
+      }),
+      section('Start recording', 'Controls are assessed from signed records.', RECORD_HINT),
+    ];
+    return { kind: 'page', title, current: 'compliance', main };
+  }
+  const [framework = 'soc2'] = frameworksOf({ ...site, found: site.found() });
+  const command = commandLine(['countersign', 'report', 'controls', '--framework', framework]);
+  return unfinishedPage(job, {
+    subject: 'The assessment',
+    current: 'compliance',
+    address: withQuery(path, filter),
+    command,
+    again,
+  });
+}

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// An assessment, narrowed to the environment and the project that a visitor has chosen.
+import { bytewise } from '../../engine/decide/finding.ts';
+import type { ControlStatus } from '../../pages/controls/assessment.ts';
+import { notFound } from '../site/index.ts';
+import type { Filter } from './addresses.ts';
+import type { Latest } from './assessments.ts';
+import {
+  type Cell,
+  type Details,
+  detailsOf,
+  NONE,
+  type ShownFramework,
+  type Slice,
+  statusIn,
+  type UsedException,
+} from './result.ts';
+
+export interface View extends Latest {
+  readonly filter: Filter;
+  readonly query: URLSearchParams;
+  /** All environments of the assessment, from the first to production. */
+  readonly environments: readonly string[];
+  readonly slice: Slice;
+  /** The chosen cells of the slice, in the order of the environments. */
+  readonly cells: readonly Cell[];
+  readonly exceptions: readonly UsedException[];
+}
+
+/** @param order the known environments, from the first to production @throws {UiError} UI_NOT_FOUND */
+export function viewOf(
+  latest: Latest,
+  filter: Filter,
+  query: URLSearchParams,
+  order: readonly string[],
+): View {
+  const { whole, projects, exceptions } = latest.assessed;
+  const { environment, project } = filter;
+  const names = new Set(whole.cells.map((cell) => cell.environment));
+  const environments = [
+    ...new Set([...order.filter((name) => names.has(name)), ...[...names].sort(bytewise)]),
+  ];
+  const slice = project === undefined ? whole : projects.get(project);
+  const hint = 'it has no decisions in this period: choose another period';
+  if (environment !== undefined && !names.has(environment)) throw notFound('the environment', hint);
+  if (slice === undefined) throw notFound('the project', hint);
+  const places = new Map(environments.map((name, place) => [name, place]));
+  const cells = cellsOf(slice, filter).toSorted(
+    (a, b) => (places.get(a.environment) ?? 0) - (places.get(b.environment) ?? 0),
+  );
+  const chosen = new Set(cells.map((cell) => cell.environment));
+  const concerns = (one: UsedException): boolean =>
+    project === undefined
+      ? (environment ?? one.environment) === one.environment
+      : chosen.has(one.environment) && (one.project ?? project) === project;
+  return { ...latest, filter, query, environments, slice, cells, exceptions: exceptions.filter(concerns) };
+}
+
+export const cellsOf = ({ cells }: Slice, { environment }: Filter): readonly Cell[] =>
+  environment === undefined ? cells : cells.filter((cell) => cell.environment === environment);
+
+/** A framework with its place in the assessment. */
+export interface Placed extends ShownFramework {
+  readonly place: number;
+}
+
+export const frameworksIn = ({ assessed }: View): readonly Placed[] =>
+  assessed.frameworks.map((framework, place) => ({ ...framework, place }));
+
+/** @throws {UiError} UI_NOT_FOUND */
+export function frameworkIn(view: View, name: string | undefined): Placed {
+  const framework = frameworksIn(view).find((one) => one.name === name);
+  if (framework === undefined) throw notFound('the framework', 'the page Compliance lists the frameworks');
+  return framework;
+}
+
+/** The details of the chosen cells, in their order. */
+export function detailsIn({ slice, cells }: View, { place }: Placed): readonly Details[] {
+  const all = new Map(detailsOf(slice, place).map((one) => [one.assessment.environment ?? NONE, one]));
+  return cells.flatMap(({ environment }) => all.get(environment) ?? []);
+}
+
+export type Counts = Readonly<Record<ControlStatus, number>>;
+
+/** How many controls of some frameworks have each status in some cells together. */
+export function countsOf(cells: readonly Cell[], frameworks: readonly Placed[]): Counts {
+  const counts = { covered: 0, gap: 0, 'not applicable': 0 };
+  for (const { controls, place } of frameworks)
+    for (const index of controls.keys()) counts[statusIn(cells, place, index)]++;
+  return counts;
+}
+
+export const decisionsIn = (cells: readonly Cell[]): number =>
+  cells.reduce((sum, { decisions }) => sum + decisions, 0);

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+// Assesses all frameworks in one reading of the ledger, for each environment and for each project in it.
+import type { Enforcement } from '../../../engine/decide/enforcement.ts';
+import { placeOf } from '../../../pages/escape/place.ts';
+import {
+  type AssessedFramework,
+  type AssessedLedger,
+  assessLedger,
+  environmentOf,
+  type LedgerQuestion,
+} from '../../../reports/controls/assess.ts';
+import { type Counter, emptyCounter, proofsIn } from '../../../reports/controls/counter.ts';
+import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
+import { stagesIn } from '../../../reports/rules/schedule.ts';
+import { repositoryOf } from '../../records/owners.ts';
+import { sees } from '../../site/index.ts';
+import {
+  type Assessed,
+  type Details,
+  LETTERS,
+  NONE,
+  packDetails,
+  type ShownFramework,
+  type Slice,
+  type UsedException,
+} from '../result.ts';
+import { type Collected, inOrder, MOST_EXCEPTIONS, noteExceptions } from './exceptions.ts';
+import { frameworkOf, frameworksOf, type Period, questionOf, type Setting, spanOf } from './setting.ts';
+
+export interface AssessQuestion {
+  readonly work: 'assess';
+  readonly setting: Setting;
+  readonly period: Period;
+  readonly edition: number;
+  readonly now: Date;
+}
+
+/** Each pair of project and environment takes about 150 kB while it is counted. */
+const MOST_PAIRS = 1_500;
+
+type Counters = ReadonlyMap<string | undefined, Counter>;
+
+/** Rejects as `assessLedger` does */
+export async function assessAll(
+  { setting, period, edition, now }: AssessQuestion,
+  onProgress: OnProgress,
+): Promise<Assessed> {
+  const limits = new Set<string>();
+  const span = spanOf(period, now);
+  const warn = (): void => void limits.add('A policy could not be read, so controls may lack its rules.');
+  const question = { ...questionOf(setting, span, now), warn };
+  const sources = frameworksOf(setting);
+  const frameworks = sources.map((source) => frameworkOf(source, question));
+  const projects = openProjects();
+  const collected: Collected = { used: new Map(), isComplete: true };
+  const { entries, ...assessed } = await withLedger(
+    setting.place,
+    question.given,
+    async (ledger) => ({
+      entries: ledger.size,
+      ...(await assessLedger(ledger, question, {
+        frameworks,
+        onRecord: ({ decision }, counted) => {
+          const project = repositoryOf(decision)?.project ?? decision.scope.application ?? NONE;
+          if (counted.state === 'valid') noteExceptions(collected, decision, project, counted.case);
+          return projects.counterOf(project, decision.scope.environment);
+        },
+      })),
+    }),
+    inTwoReadings(onProgress),
+  );
+  if (!projects.isComplete())
+    limits.add('There are too many projects to list them all. The totals include every project.');
+  if (!collected.isComplete)
+    limits.add(
+      `The list of exceptions may be incomplete: a record omits findings, or there are more than ${MOST_EXCEPTIONS.toLocaleString('en-US')}.`,
+    );
+  const sliceOf = slicer(assessed, question);
+  const gaps = assessed.gaps.flatMap(({ text, environments }) =>
+    environments
+      .filter((environment) => sees(setting.scope, environment))
+      .map((environment): UsedException => ({ kind: 'coverage gap', environment, name: text, findings: 0 })),
+  );
+  return {
+    ...{ at: now.toISOString(), from: span.from.toISOString(), to: span.to.toISOString(), entries, edition },
+    frameworks: assessed.frameworks.map((one, index) => shownOf(one, sources[index] ?? '')),
+    whole: sliceOf(assessed.counters, question.project),
+    projects: new Map([...projects.all].map(([name, counters]) => [name, sliceOf(counters, name)])),
+    exceptions: inOrder([...gaps, ...collected.used.values()]),
+    limits: [...limits],
+  };
+}
+
+/** The first reading of the ledger takes about a tenth of the time. */
+const inTwoReadings =
+  (onProgress: OnProgress): OnProgress =>
+  ({ done, total }) =>
+    onProgress({ done: done + 8 * Math.max(0, done - total), total: 10 * total });
+
+/** The counters of each project. A project that does not fit is dropped whole, so that none is shown with only a part of its records. */
+function openProjects() {
+  const all = new Map<string, Map<string | undefined, Counter>>();
+  let pairs = 0;
+  let isComplete = true;
+  function counterOf(project: string, environment: string | undefined): Counter | undefined {
+    const own = all.get(project) ?? new Map<string | undefined, Counter>();
+    const known = own.get(environment);
+    if (known !== undefined) return known;
+    if (pairs === MOST_PAIRS) {
+      all.delete(project);
+      isComplete = false;
+      return undefined;
+    }
+    const counter = emptyCounter();
+    all.set(project, own.set(environment, counter));
+    pairs++;
+    return counter;
+  }
+  return { all, counterOf, isComplete: () => isComplete };
+}
+
+const shownOf = ({ framework, controls, problems }: AssessedFramework, source: string): ShownFramework => ({
+  name: framework.name,
+  title: framework.title,
+  notCovered: framework.notCovered,
+  source,
+  controls,
+  faults: problems.map(
+    ({ location, message }) => `${location === undefined ? '' : placeOf(location)}${message}`,
+  ),
+});
+
+function slicer({ frameworks, gaps, counters: environments }: AssessedLedger, question: LedgerQuestion) {
+  const stagesOf = stagesIn(question.found?.project, { ...question, now: question.given.now });
+  const rules = new Map(
+    frameworks.flatMap(({ controls, rules: facts }) =>
+      controls.flatMap(({ codes }) => codes.map((code) => [code, facts.metadata.get(code)] as const)),
+    ),
+  );
+  const lenient = new Map(
+    [...environments.keys()].map((environment) => {
+      const stages = stagesOf(environment);
+      const modes = [...rules].map(([code, rule]): [string, Enforcement] => [
+        code,
+        stages(code, rule).mode ?? 'deny',
+      ]);
+      return [environment, new Map(modes.filter(([, mode]) => mode !== 'deny'))];
+    }),
+  );
+  return (counters: Counters, project: string | undefined): Slice => {
+    const all = frameworks.map((framework) =>
+      [...counters].map(
+        ([environment, counter]): Details => ({
+          assessment: { project, ...environmentOf(environment, counter, framework, gaps) },
+          proofs: framework.controls.map((control) => proofsIn(counter, control)),
+          lenient: lenient.get(environment) ?? new Map(),
+        }),
+      ),
+    );
+    const cells = [...counters].map(([environment = NONE, { decisions, invalid }], place) => ({
+      environment,
+      decisions,
+      invalid: invalid.count,
+      statuses: all.map(
+        (details) => details[place]?.assessment.controls.map(({ status }) => LETTERS[status]).join('') ?? '',
+      ),
+    }));
+    return { cells, details: all.map(packDetails) };
+  };
+}

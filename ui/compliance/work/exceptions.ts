@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// Collects the exceptions that the verified decisions of a period used.
+import type { DecisionPredicate, RecordedFinding } from '../../../engine/record/predicate.ts';
+import { exemptionText } from '../../../pages/report/exemptions.ts';
+import type { Case } from '../../../reports/controls/cases.ts';
+import { isStopped } from '../../../reports/controls/observed.ts';
+import { isWaived } from '../../../reports/rules/waived.ts';
+import { NONE, type UsedException } from '../result.ts';
+
+export const MOST_EXCEPTIONS = 10_000;
+
+/** The exceptions so far. `isComplete` is false if there are too many, or if a record omits findings. */
+export interface Collected {
+  readonly used: Map<string, UsedException>;
+  isComplete: boolean;
+}
+
+/** A break-glass statement turns a denial into a warning, and leaves its id as a waiver does. */
+function exceptionOf(finding: RecordedFinding): Pick<UsedException, 'kind' | 'name'> | undefined {
+  const { waiver, exemption, wouldDeny } = finding;
+  if (waiver !== undefined) return { kind: isWaived(finding) ? 'waiver' : 'break-glass', name: waiver };
+  if (exemption !== undefined) return { kind: 'exemption', name: exemptionText(exemption) };
+  return wouldDeny ? { kind: 'not enforced', name: 'the rule did not deny yet' } : undefined;
+}
+
+export function noteExceptions(
+  collected: Collected,
+  decision: DecisionPredicate,
+  project: string,
+  one: Case,
+): void {
+  if (isStopped(decision)) return;
+  const { used } = collected;
+  const { environment = NONE } = decision.scope;
+  if ((decision.omittedFindings ?? []).length > 0) collected.isComplete = false;
+  for (const finding of decision.findings) {
+    const exception = exceptionOf(finding);
+    if (exception === undefined) continue;
+    const { rule } = finding;
+    const key = JSON.stringify([exception.kind, exception.name, environment, project, rule]);
+    const { findings = 0, last = one } = used.get(key) ?? {};
+    if (findings === 0 && used.size >= MOST_EXCEPTIONS) collected.isComplete = false;
+    else {
+      const newest = Date.parse(last.time) > Date.parse(one.time) ? last : one;
+      used.set(key, { ...exception, environment, project, rule, findings: findings + 1, last: newest });
+    }
+  }
+}
+
+const ORDER: readonly UsedException['kind'][] = [
+  'coverage gap',
+  'break-glass',
+  'exemption',
+  'not enforced',
+  'waiver',
+];
+
+/** The gravest kind comes first, and within a kind the latest use. */
+export const inOrder = (all: readonly UsedException[]): readonly UsedException[] =>
+  all.toSorted(
+    (a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || (b.last?.entry ?? 0) - (a.last?.entry ?? 0),
+  );

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/** The flags of `report evidence` or `report sample`. Times are RFC 3339, and `to` is not included. */
+export type PackOrder = { readonly from: string; readonly to: string } & (
+  | { readonly kind: 'evidence'; readonly pattern: string | undefined; readonly framework: string }
+  | { readonly kind: 'sample'; readonly pattern: string; readonly count: number; readonly seed: string }
+);
+
+/** The most decisions of a pack, changes of a sample, and bytes of the files of either. */
+export const PACK_BOUNDS = { records: 5_000, sample: 200, bytes: 96 << 20 } as const;

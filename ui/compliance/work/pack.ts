@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+// Makes a sample or an evidence pack in two steps. Between them the server signs the list of files, because only the server has the key.
+
+import { hash } from 'node:crypto';
+import { deserialize, serialize } from 'node:v8';
+import type { SigstoreBundle } from '../../../attest/index.ts';
+import { EngineError } from '../../../engine/index.ts';
+import { plural } from '../../../pages/report/words.ts';
+import type { ShownGap } from '../../../reports/ledger/delivered.ts';
+import { givenFor } from '../../../reports/ledger/given.ts';
+import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
+import { packEvidence } from '../../../reports/packs/evidence.ts';
+import type { OutFile } from '../../../reports/packs/proofs.ts';
+import { drawSample } from '../../../reports/packs/sample.ts';
+import { type FileList, listOf, packed, sealed } from '../../../reports/packs/sealed.ts';
+import { isMeant } from '../../../reports/pattern.ts';
+import { sees } from '../../site/index.ts';
+import { PACK_BOUNDS, type PackOrder } from './order.ts';
+import { frameworkOf, questionOf, type Setting } from './setting.ts';
+
+export interface CollectQuestion {
+  readonly work: 'collect';
+  readonly setting: Setting;
+  readonly order: PackOrder;
+  readonly isSigned: boolean;
+  readonly now: Date;
+}
+
+/** The findings about a report that its page shows. */
+export interface PackFacts {
+  readonly records: number;
+  /** For a sample: the number of changes that it was drawn from. */
+  readonly population?: number;
+  /** The ids of decisions whose records do not hold. */
+  readonly failing: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+/** The files stay serialised, so that the thread of the pages only passes them on. */
+export interface CollectedFiles {
+  readonly facts: PackFacts;
+  readonly list: FileList;
+  readonly files: Uint8Array;
+}
+
+export interface ArchiveQuestion {
+  readonly work: 'archive';
+  readonly files: Uint8Array;
+  readonly signature: SigstoreBundle | undefined;
+}
+
+export interface Archive {
+  readonly bytes: Uint8Array;
+  readonly sha256: string;
+}
+
+const tooLarge = (what: string, kind: PackOrder['kind']): EngineError =>
+  new EngineError('INPUT_TOO_LARGE', what, {
+    hint: `choose a shorter period or one environment, or run countersign report ${kind}`,
+  });
+
+/** Rejects with {EngineError} INPUT_TOO_LARGE | INPUT_UNREADABLE, or as `packEvidence` and `drawSample` do */
+export async function collectFiles(
+  { setting, order, isSigned, now }: CollectQuestion,
+  onProgress: OnProgress,
+  bounds: Readonly<Record<'records' | 'bytes', number>> = PACK_BOUNDS,
+): Promise<CollectedFiles> {
+  const { scope } = setting;
+  const span = { from: new Date(order.from), to: new Date(order.to) };
+  const asked = questionOf(setting, span, now);
+  const given = scope === 'all' ? asked.given : givenFor(asked.given, scope);
+  const isAsked = (name: string | undefined): boolean =>
+    sees(scope, name) && (order.pattern === undefined || isMeant(order.pattern, name));
+  const warnings = new Set<string>();
+  const warn = (): void => void warnings.add('A policy could not be read, so controls may lack its rules.');
+  const made = await withLedger(
+    setting.place,
+    given,
+    async (ledger) => {
+      if (order.kind === 'sample') {
+        const sample = await drawSample(ledger, { ...order, span, isAsked }, given);
+        return { ...sample, counts: { records: sample.drawn.length, population: sample.population.length } };
+      }
+      const question = { ...asked, given, isAsked, warn, framework: frameworkOf(order.framework, asked) };
+      const pack = await packEvidence(ledger, question, {
+        isSigned,
+        onSurvey: ({ decisions }) => {
+          if (decisions <= bounds.records) return;
+          throw tooLarge(
+            `the period has ${plural(decisions, 'decision')}, and a pack from these pages holds at most ${bounds.records.toLocaleString('en-US')}`,
+            'evidence',
+          );
+        },
+      });
+      for (const { message } of pack.problems)
+        warnings.add(`The mapping of rules to controls has a fault: ${message}.`);
+      return { ...pack, counts: { records: pack.records.length } };
+    },
+    ({ done, total }) => onProgress({ done, total: 2 * total }),
+  );
+  refuseHidden(made.gaps, setting);
+  if (made.files.reduce((sum, { text }) => sum + text.length, 0) > bounds.bytes)
+    throw tooLarge(`the files are larger than ${bounds.bytes >> 20} MiB`, order.kind);
+  for (const { text } of made.gaps) warnings.add(`Coverage gap: ${text}.`);
+  const failing = made.failing.map(({ decision }) => decision.id);
+  return {
+    facts: { ...made.counts, failing, warnings: [...warnings] },
+    list: listOf(made.files),
+    files: serialize(made.files),
+  };
+}
+
+/** A signed statement cannot be shortened, and a report without its coverage gaps would mislead the auditor. */
+function refuseHidden(gaps: readonly ShownGap[], { scope }: Setting): void {
+  if (gaps.every(({ environments }) => environments.every((name) => sees(scope, name)))) return;
+  throw new EngineError(
+    'INPUT_UNREADABLE',
+    'the report must include a coverage gap whose signed statement is also about environments that you may not see',
+    {
+      hint: 'ask a viewer of all environments to make this report',
+    },
+  );
+}
+
+export async function archiveFiles({ files, signature }: ArchiveQuestion): Promise<Archive> {
+  const own: readonly OutFile[] = deserialize(files);
+  const bytes = packed(await sealed(own, signature && (async () => signature)), 'report.tar.gz');
+  return { bytes, sha256: hash('sha256', bytes) };
+}
