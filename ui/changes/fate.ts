@@ -79,7 +79,7 @@ async function releasedFate(reading: Reading, release: Check): Promise<Fate> {
   if (!isProtected)
     return {
       stage: 'released',
-      note: 'It may be applied. No workload has been admitted with its images yet, as far as this ledger knows.',
+      note: 'It may be applied. This ledger has no admission with its images yet.',
     };
   const bundle = published.bySet.get(release.set)?.find(({ record }) => record === release.record);
   const isLate = Date.parse(bundle?.startBy ?? release.decision.startBy ?? '') < now;
@@ -145,7 +145,7 @@ async function pendingFate(reading: Reading, latest: Check, approvals: ApprovalS
 async function deniedFate(reading: Reading, latest: Check): Promise<Fate> {
   const rules = (latest.indexed?.failed ?? []).filter((rule) => !isApprovalRule(rule));
   const named = rules.length > 0 ? rules : (latest.indexed?.failed ?? []);
-  const by = named.length > 3 || named.length === 0 ? plural(named.length, 'rule') : listedNames(named);
+  const by = named.length > 4 || named.length === 0 ? plural(named.length, 'rule') : listedNames(named);
   const note =
     latest.decision.verdict === 'error' ? 'Its check ended with an error.' : `It was denied by ${by}.`;
   return { stage: 'denied', note, successor: (await replacementOf(reading, latest))?.set };

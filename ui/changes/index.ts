@@ -3,7 +3,8 @@
 // - checks.ts reads checks from the ledger and from record sources (published.ts). history.ts finds the checks of a set and of an application.
 // - fate.ts decides the stage: by the webhook's timelines (delivered.ts), or by admissions where there is no timeline (admitted.ts).
 // - change.ts and way.ts assemble a change. lists.ts finds changes, and open.ts keeps the results until something changes.
-export { imageText, objectText } from './names.ts';
+export { imageText, objectText, requesterText } from './names.ts';
 export { openChanges } from './open.ts';
 export { STAGES, stageMark, stageText, wayPart } from './parts.ts';
+export { isRead } from './reading.ts';
 export { openRecent, type Recent } from './recent.ts';

@@ -12,6 +12,15 @@ export function objectText(id: string): string {
 /** An image reference with only the first 12 digits of its digest. */
 export const imageText = (ref: string): string => ref.replace(/(@sha256:[0-9a-f]{12})[0-9a-f]{52}$/, '$1…');
 
+/** A requester that is no person of the Project is `ISSUER SUBJECT`. The subjects of GitLab's and GitHub's jobs name repository and branch. */
+export function requesterText(requester: string): string {
+  const [, branch] =
+    /^https:\S+ (?:project_path|repo):[^:]+:(?:ref_type:\w+:ref:|ref:refs\/\w+\/|environment:)?(.+)$/.exec(
+      requester,
+    ) ?? [];
+  return branch === undefined ? requester : `a job for ${branch}`;
+}
+
 /** Joins names as a sentence does: `a, b and c`. */
 export const listedNames = (names: readonly string[]): string =>
   [names.slice(0, -1).join(', '), ...names.slice(-1)].filter((part) => part !== '').join(' and ');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import type { ClusterTimeline, Site } from '../site/index.ts';
+import type { ClusterTimeline, RecordIndex, Site } from '../site/index.ts';
 import type { Check, CheckRef } from './checks.ts';
 import type { Keys } from './keys.ts';
 import type { Published } from './published.ts';
@@ -19,4 +19,13 @@ export interface Reading {
   check(ref: CheckRef): Promise<Check | undefined>;
   /** The images of an admission that wrote a whole object. Undefined for a deletion or a subresource. */
   imagesAt(entry: number): Promise<readonly string[] | undefined>;
+}
+
+/** The index is always some records behind a busy ledger. */
+const MOST_BEHIND = 100;
+
+/** Whether the index has the records of the ledger, so that no change is missing. */
+export function isRead(records: Pick<RecordIndex, 'progress'>): boolean {
+  const { done, total, trouble } = records.progress();
+  return trouble === undefined && total - done <= MOST_BEHIND;
 }

@@ -4,7 +4,7 @@ import { isProtected } from '../../engine/context/delivery.ts';
 import type { Environment } from '../../engine/context/project.ts';
 import { GONE } from '../../engine/delivery/events.ts';
 import { isWorkload } from '../../engine/delivery/ids.ts';
-import { openRecent } from '../changes/index.ts';
+import { isRead, openRecent } from '../changes/index.ts';
 import type { Change, Site } from '../site/index.ts';
 
 /** A version of a workload in a change. */
@@ -24,8 +24,6 @@ export interface Approved {
 }
 
 const MOST_APPLICATIONS = 1_000;
-/** The index is always some records behind a busy ledger. */
-const MOST_BEHIND = 1_000;
 
 /** Returns the function that finds the approved versions. It rejects with {AttestError} LEDGER_* */
 export function openApproved(site: Site) {
@@ -72,8 +70,7 @@ export function openApproved(site: Site) {
 
   /** @param uid the uid of the cluster's namespace kube-system */
   return async (environment: Environment, uid: string | undefined): Promise<Approved> => {
-    const { done, total, trouble } = site.records.progress();
-    if (trouble !== undefined || total - done > MOST_BEHIND)
+    if (!isRead(site.records))
       return { isInForce: false, versions: new Map(), unknown: 'the ledger has not been read completely' };
     return isProtected(environment) ? inForce(environment.name, uid) : released(environment.name);
   };

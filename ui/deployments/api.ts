@@ -44,7 +44,7 @@ export function changesCsv(
     throw new UiError('UI_UNAVAILABLE', `the list would be incomplete: ${gap}`, 'try again later');
   return {
     kind: 'csv',
-    name: 'deployments.csv',
+    name: 'deployments',
     table: changesTable(changes, visit.visitor, true),
     ...(next !== undefined && { next }),
   };

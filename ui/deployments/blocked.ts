@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says why a change goes no further, and who can do what about it.
+import { SEVERITIES } from '../../engine/decide/finding.ts';
 import { isApprovalRule } from '../../engine/people/approval.ts';
 import { isWaivable } from '../../engine/people/index.ts';
 import type { RecordedFinding } from '../../engine/record/predicate.ts';
@@ -60,10 +61,10 @@ function approvalSteps({ environment, set, approvals }: Change): readonly Part[]
 }
 
 function stepsOf(site: Site, change: Change): readonly Part[] {
-  const { stage, requester = 'The requester', decision, remedy, approvals, environment } = change;
+  const { stage, decision, remedy, approvals, environment } = change;
   const again = step(
     'Run the check again',
-    `${change.requester === undefined ? requester : `The pipeline of ${requester}`} does this. The check that passes releases the change.`,
+    'Retry the job of the pipeline. A check that passes releases the change.',
   );
   if (stage === 'waiting') return [...approvalSteps(change), again];
   if (stage === 'approved') return [again];
@@ -111,7 +112,13 @@ function stepsSection(site: Site, change: Change): Part {
 function findingsSection(site: Site, { environment }: Change, { decision }: ChangeDetail): Part {
   const isBlocking = ({ result }: Pick<RecordedFinding, 'result'>): boolean =>
     result === 'fail' || result === 'error';
-  const all = decision.findings.filter(isBlocking);
+  // One rule can have several findings at one place.
+  const places = new Map(
+    decision.findings.filter(isBlocking).map((one) => [`${one.rule} ${one.object} ${one.path}`, one]),
+  );
+  const all = [...places.values()].sort(
+    (a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity),
+  );
   const findings = all.some(({ rule }) => !isApprovalRule(rule))
     ? all.filter(({ rule }) => !isApprovalRule(rule))
     : all;
@@ -146,11 +153,7 @@ function findingsSection(site: Site, { environment }: Change, { decision }: Chan
     findings.slice(0, MOST_ROWS),
   );
   const sentence = html`${count > MOST_ROWS ? `The first ${MOST_ROWS} are shown. ` : ''}<a href="${ADDRESSES.decision(decision.id)}">The decision</a> has the details.`;
-  return section(
-    `${plural(count, 'finding')} ${count === 1 ? 'blocks' : 'block'} it`,
-    sentence,
-    tablePart(table),
-  );
+  return section(`It fails in ${plural(count, 'place')}`, sentence, tablePart(table));
 }
 
 function approversSection({ approvals, stage }: Change): Part {

@@ -5,16 +5,16 @@ import {
   headline,
   html,
   linesPart,
-  listed,
   mark,
   type Part,
+  plural,
   type SignatureLine,
   section,
   tableOf,
   tablePart,
   timePart,
 } from '../../pages/parts/index.ts';
-import { stageMark, stageText } from '../changes/index.ts';
+import { requesterText, stageMark, stageText } from '../changes/index.ts';
 import { viewOf } from '../cluster/index.ts';
 import { approvalLines } from '../people/index.ts';
 import {
@@ -105,7 +105,7 @@ function linesOf(
   const [released, applied] = (['released', 'applied'] as const).map((name) =>
     way.find(({ step }) => step === name),
   );
-  const isClaimed = decision.requester?.trust === 'asserted';
+  const isClaimed = decision.requester?.how === 'flag';
   const isOpen = stage === 'waiting';
   // Nobody is invited to sign a change that is over, or that a rule denies.
   const signed = approvalLines(approvals, isOpen ? visitor : {}).filter(
@@ -114,7 +114,10 @@ function linesOf(
   return [
     requester === undefined
       ? { kind: 'open', name: 'Not named', note: html`Asked${when(since)}` }
-      : { name: requester, note: html`Asked${isClaimed ? ' (name not proved)' : ''}${when(since)}` },
+      : {
+          name: requesterText(requester),
+          note: html`Asked${isClaimed ? ' (name not proved)' : ''}${when(since)}`,
+        },
     ...signed,
     released === undefined
       ? {
@@ -141,7 +144,7 @@ function waySection({ way, stage }: Change): Part {
           shown: time === undefined ? html`<span class="quiet">not known</span>` : timePart(time),
         }),
       },
-      { name: 'By', cell: ({ by }) => by },
+      { name: 'By', cell: ({ by }) => by && requesterText(by) },
     ],
     way,
   );
@@ -185,10 +188,7 @@ function verdictPart({ verdict, isPending, failed }: IndexedRecord): Part {
   if (isPending) return mark('waits', 'approvals were missing');
   if (verdict === 'allow') return mark('allow', 'allowed');
   return verdict === 'deny'
-    ? mark(
-        'deny',
-        html`<span>denied by ${listed(failed.slice(0, 3))}${failed.length > 3 ? ', …' : ''}</span>`,
-      )
+    ? mark('deny', `denied by ${plural(failed.length, 'rule')}`)
     : mark('error', 'no answer');
 }
 
@@ -208,7 +208,7 @@ function checksSection(site: Site, { environment, set, entry, decision, approval
         }),
       },
       { name: 'Verdict', cell: (record) => ({ text: '', shown: verdictPart(record) }) },
-      { name: 'Asked by', cell: ({ requester }) => requester },
+      { name: 'Asked by', cell: ({ requester }) => requester && requesterText(requester) },
     ],
     records,
   );

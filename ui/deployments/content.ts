@@ -68,7 +68,7 @@ export function contentSections(change: Change, detail: ChangeDetail, { query }:
   return [
     section(
       `${plural(change.objects, 'object')}${deletes === 0 ? '' : `, ${deletes} to be deleted`}`,
-      html`Approvals cover exactly this set: <code>sha256:${shortDigest(change.set)}…</code>`,
+      html`The digest of the set is <code>sha256:${shortDigest(change.set)}…</code>`,
       [
         detail.objects === undefined ? unlisted : undefined,
         rows.length === 0 ? undefined : tablePart(table),
@@ -79,7 +79,9 @@ export function contentSections(change: Change, detail: ChangeDetail, { query }:
       ? undefined
       : section(
           plural(count, 'image'),
-          count > images.length ? `The first ${images.length} are shown.` : 'As the objects name them.',
+          count > images.length
+            ? `The first ${images.length} are shown.`
+            : 'The record lists each image of the objects.',
           html`<ul class="deploy-list">${images}</ul>`,
         ),
   ];

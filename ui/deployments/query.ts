@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the parts of a request that the pages of this folder share.
-import { STAGES } from '../changes/index.ts';
+import { isRead, STAGES } from '../changes/index.ts';
 import { environmentsOf } from '../records/index.ts';
 import {
   type Changes,
@@ -41,12 +41,6 @@ export const changesQuery = (
   before: textIn(query, 'before'),
 });
 
-/** The index is always some records behind a busy ledger. */
-const MOST_BEHIND = 1_000;
-
-/** Why changes may be missing or out of date. Undefined if the ledger has been read. */
-export function gapOf({ records }: Site): string | undefined {
-  const { done, total, trouble } = records.progress();
-  if (trouble !== undefined) return `the ledger cannot be read completely: ${trouble}`;
-  return total - done > MOST_BEHIND ? `only ${done} of ${total} records have been read` : undefined;
-}
+/** Why changes may be missing or out of date. The cause concerns all environments, so only the frame of a page may name it. */
+export const gapOf = ({ records }: Site): string | undefined =>
+  isRead(records) ? undefined : 'the ledger has not been read completely';

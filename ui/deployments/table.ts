@@ -9,7 +9,7 @@ import {
   tableOf,
   timePart,
 } from '../../pages/parts/index.ts';
-import { stageMark, wayPart } from '../changes/index.ts';
+import { requesterText, stageMark, wayPart } from '../changes/index.ts';
 import { waitsFor } from '../people/index.ts';
 import { ADDRESSES, type Change, type Stage, type Visitor } from '../site/index.ts';
 
@@ -79,7 +79,7 @@ export function changesTable(changes: readonly Change[], visitor: Visitor, hasEn
       name: 'Asked by',
       cell: (one) => ({
         text: one.requester ?? '',
-        shown: [one.requester ?? 'not named', small(timePart(one.since))],
+        shown: [requesterText(one.requester ?? 'not named'), small(timePart(one.since))],
       }),
     },
     csv('First check', (one) => one.since),

@@ -72,7 +72,7 @@ function workloadsCsv(
     throw new UiError('UI_UNAVAILABLE', 'the list of workloads would be incomplete', why ?? '');
   return {
     kind: 'csv',
-    name: 'workloads.csv',
+    name: 'workloads',
     table: workloadsTable(view.state.workloads.filter(isWanted), environment),
   };
 }
