@@ -149,7 +149,8 @@ export function openLogs(roundMs = 15_000): LogReader {
   return {
     async last(api, question, isPrevious) {
       const [leave, lines]: [() => void, Line[]] = [enter(question.user), []];
-      const signal = AbortSignal.any([AbortSignal.timeout(WITHIN_MS), question.signal]);
+      const timeout = AbortSignal.timeout(WITHIN_MS);
+      const signal = AbortSignal.any([timeout, question.signal]);
       try {
         for await (const line of linesOf(
           api,
@@ -160,7 +161,7 @@ export function openLogs(roundMs = 15_000): LogReader {
           lines.push(line);
         return lines.slice(-LOG_LINES);
       } catch (error) {
-        if (!signal.aborted) throw unavailable('the log cannot be read', error);
+        if (!timeout.aborted) throw unavailable('the log cannot be read', error);
         throw new UiError(
           'UI_UNAVAILABLE',
           `the API server has not sent the log within ${WITHIN_MS / 1000} s`,
