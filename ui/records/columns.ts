@@ -15,6 +15,8 @@ export interface Columns {
   readonly record: IndexedRecord;
   /** The further sets that a statement about delivery names. */
   readonly otherSets: readonly string[];
+  /** The keys of the waivers and exemptions that a decision used. */
+  readonly exceptions: readonly string[];
 }
 
 const VERDICTS = ['allow', 'deny', 'error'] as const;
@@ -44,7 +46,11 @@ export function columnsOf({ number, payload }: Pick<Row, 'number' | 'payload'>, 
     ...member('time', textAt(predicate, 'time')),
   };
   if (isDecisionType(predicateType))
-    return { record: { ...common, kind: 'decision', ...ofDecision(predicate, teamOf) }, otherSets: [] };
+    return {
+      record: { ...common, kind: 'decision', ...ofDecision(predicate, teamOf) },
+      otherSets: [],
+      exceptions: exceptionsIn(predicate),
+    };
   const isDelivery = isAboutDelivery(predicateType);
   const [set, ...otherSets] = new Set(isDelivery ? setsIn(statement) : []);
   const [environment, ...others] = new Set(isDelivery ? environmentsIn(statement) : []);
@@ -59,7 +65,7 @@ export function columnsOf({ number, payload }: Pick<Row, 'number' | 'payload'>, 
     ...member('approval', isDelivery ? textAt(predicate, 'record', 'sha256') : undefined),
     ...NO_FINDINGS,
   };
-  return { record, otherSets };
+  return { record, otherSets, exceptions: [] };
 }
 
 /** The columns of a statement that is not in the ledger. Its `entry` is -1, and its team is a namespace. */
@@ -118,6 +124,21 @@ function rulesOf(predicate: unknown): Pick<IndexedRecord, 'failed' | 'warned' | 
       ...new Set(findings.flatMap((one) => (effectOf(one) === effect ? (textAt(one, 'rule') ?? []) : []))),
     ].sort();
   return { failed: having('failed'), warned: having('warned'), waived: having('waived') };
+}
+
+/** A renewal has a new id, so a waiver is known by its rule and object. */
+export const waiverKey = (rule: string, object: string): string => `waiver ${rule} ${object}`;
+export const exemptionKey = (reason: string): string => `exemption ${reason}`;
+
+function exceptionsIn(predicate: unknown): readonly string[] {
+  const keys = listAt(predicate, 'findings').flatMap((finding) => {
+    const reason = textAt(finding, 'exemption', 'reason');
+    if (reason !== undefined) return exemptionKey(reason);
+    return at(finding, 'waiver') === undefined
+      ? []
+      : waiverKey(textAt(finding, 'rule') ?? '', textAt(finding, 'object') ?? '');
+  });
+  return [...new Set(keys)];
 }
 
 /** Break-glass turns a denial into a warning that names it, so such a warning counts as waived. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of a WHERE clause that lists and counts share. Values are always bound, never written into the text.
 import type { SQLInputValue } from 'node:sqlite';
-import type { Scope } from '../site/index.ts';
+import { type CountFilter, NO_OWNER, type Scope } from '../site/index.ts';
 import { type Groups, membersOf } from './owners.ts';
 
 export type Condition = readonly [text: string, ...values: SQLInputValue[]];
@@ -16,15 +16,28 @@ export function whereOf(conditions: readonly (Condition | undefined)[]): Conditi
 }
 
 /** The plus keeps SQLite from looking each value up; the caller has chosen the index. */
-export const scopeCondition = (scope: Scope): Condition | undefined =>
+const scopeCondition = (scope: Scope): Condition | undefined =>
   scope === 'all' ? undefined : ['+environment IN (SELECT value FROM json_each(?))', JSON.stringify(scope)];
 
 /** A record without a repository belongs to the first group of its requester. */
-export const groupCondition = (group: string | undefined, groups: Groups): Condition | undefined =>
-  group === undefined
-    ? undefined
+function groupCondition(group: string, groups: Groups): Condition {
+  const requester = `coalesce(repository_group, '') = '' AND coalesce(requester, '')`;
+  return group === NO_OWNER
+    ? [`${requester} NOT IN (SELECT value FROM json_each(?))`, JSON.stringify([...groups.keys()])]
     : [
-        `+repository_group = ? OR coalesce(repository_group, '') = '' AND +requester IN (SELECT value FROM json_each(?))`,
+        `+repository_group = ? OR ${requester} IN (SELECT value FROM json_each(?))`,
         group,
         JSON.stringify(membersOf(groups, group)),
       ];
+}
+
+/** The conditions on columns that the tables `record` and `tally` both have. */
+export const sharedConditions = (filter: CountFilter, groups: Groups): readonly (Condition | undefined)[] => [
+  scopeCondition(filter.scope),
+  filter.group === undefined ? undefined : groupCondition(filter.group, groups),
+  filter.withoutAudits && [`phase IS NOT 'audit'`],
+  ...(['phase', 'project', 'team'] as const).map((name): Condition | undefined => {
+    const value = filter[name];
+    return value === undefined ? undefined : [`coalesce(${name}, '') = ?`, value === NO_OWNER ? '' : value];
+  }),
+];

@@ -4,7 +4,7 @@
 import type { SQLInputValue } from 'node:sqlite';
 import type { Counted, CountFilter, CountKey, IndexedRecord } from '../site/index.ts';
 import type { Columns } from './columns.ts';
-import { type Condition, groupCondition, scopeCondition, whereOf } from './conditions.ts';
+import { type Condition, sharedConditions, whereOf } from './conditions.ts';
 import { dateOf, dayOf, mondayOf } from './days.ts';
 import type { IndexFile } from './file.ts';
 import type { Groups } from './owners.ts';
@@ -155,13 +155,9 @@ function spansOf(
 }
 
 const conditionsOf = (filter: CountFilter, groups: Groups): readonly (Condition | undefined)[] => [
-  scopeCondition(filter.scope),
-  groupCondition(filter.group, groups),
-  filter.withoutAudits && [`phase <> 'audit'`],
-  ...(['phase', 'project', 'team', 'rule'] as const).map((name): Condition | undefined => {
-    const value = filter[name];
-    return value === undefined ? undefined : [`${name} = ?`, value];
-  }),
+  ...sharedConditions(filter, groups),
+  filter.rule === undefined ? undefined : ['rule = ?', filter.rule],
+  filter.onlyDenials && ['denied > 0'],
 ];
 
 function keysOf(row: StoredRow, by: readonly CountKey[], groups: Groups): Counted['keys'] {

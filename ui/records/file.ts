@@ -17,7 +17,7 @@ const having = (column: string): string =>
   `CREATE INDEX by_${column} ON record (${column}) WHERE ${column} IS NOT NULL;`;
 
 /**
- * `tag` has the rules of each record and the further sets of statements about delivery. `day` has the first and last entry of each day.
+ * `tag` has the rules and exceptions of each record, and the further sets of statements about delivery. `day` has the first and last entry of each day.
  * `hole` has the entries that could not be read. `tally` has the counts: see counts.ts.
  */
 const SCHEMA = `

@@ -2,7 +2,7 @@
 // Lists of records. Each list walks the index of its most selective filter in the order of the ledger, and stops when the page is full.
 import type { IndexedRecord, RecordFilter, RecordIndex } from '../site/index.ts';
 import { withGroup } from './columns.ts';
-import { type Condition, groupCondition, scopeCondition, whereOf } from './conditions.ts';
+import { type Condition, sharedConditions, whereOf } from './conditions.ts';
 import { dayOf } from './days.ts';
 import type { IndexFile } from './file.ts';
 import type { Groups } from './owners.ts';
@@ -18,12 +18,11 @@ const COLUMNS = [
       'previous',
       'approval',
       'object',
-      'project',
+
       'application',
-      'team',
+
       'requester',
       'kind',
-      'phase',
     ] as const
   ).map((name) => [name, name] as const),
   ['verdict', 'outcome'],
@@ -36,11 +35,11 @@ function conditionsOf(filter: RecordFilter, groups: Groups): readonly (Condition
   const when = <Value>(value: Value | undefined, make: (given: Value) => Condition): Condition | undefined =>
     value === undefined ? undefined : make(value);
   return [
-    scopeCondition(filter.scope),
-    groupCondition(filter.group, groups),
+    ...sharedConditions(filter, groups),
     ...COLUMNS.map(([name, column]) => when(filter[name], (value) => [`+${column} = ?`, value])),
     when(filter.set, (set) => [`+set_digest = ? OR ${TAGGED}`, set, 'set', set]),
     when(filter.rule, (rule) => [TAGGED, 'rule', rule]),
+    when(filter.exception, (key) => [TAGGED, 'exception', key]),
     when(filter.isLatestCheck, () => ['is_latest = 1']),
     when(filter.from, (from) => ['at >= ?', from]),
     when(filter.to, (to) => ['at <= ?', to]),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses the indexes that a list walks. SQLite has no statistics for a file that grows all the time, and would often choose badly.
-import type { RecordFilter } from '../site/index.ts';
+import { NO_OWNER, type RecordFilter } from '../site/index.ts';
 import { type Condition, whereOf } from './conditions.ts';
 import { type Groups, membersOf } from './owners.ts';
 
@@ -47,7 +47,11 @@ export function pathsOf(filter: RecordFilter, groups: Groups): readonly Path[] {
       | 'requester'
     )[]
   ) =>
-    names.flatMap((name) => (filter[name] === undefined ? [] : [byColumn(name, filter[name])])).slice(0, 1);
+    names
+      .flatMap((name) =>
+        filter[name] === undefined || filter[name] === NO_OWNER ? [] : [byColumn(name, filter[name])],
+      )
+      .slice(0, 1);
   /** One path for each environment of the scope, or the path `whole` if the scope is everything. */
   const inScope = (whole: Path, each: (environment: string) => readonly Path[]): readonly Path[] =>
     scope === 'all' ? [whole] : scope.flatMap(each);
@@ -69,13 +73,14 @@ export function pathsOf(filter: RecordFilter, groups: Groups): readonly Path[] {
   const exact = firstOf('id', 'digest', 'previous', 'approval');
   if (exact.length > 0) return exact;
   if (set !== undefined) return [...narrowed('set_digest', set), byTag('set', set)];
+  if (filter.exception !== undefined) return [byTag('exception', filter.exception)];
   if (object !== undefined) return narrowed('object', object);
   const owned = firstOf('project', 'application', 'team', 'requester');
   if (owned.length > 0) return owned;
   if (isLatestCheck)
     return (verdict === undefined ? OUTCOMES : [verdict]).map((outcome) => along('latest', { outcome }));
   if (verdict === 'error' || verdict === 'pending') return byOutcome(verdict);
-  if (group !== undefined)
+  if (group !== undefined && group !== NO_OWNER)
     return [
       byColumn('repository_group', group),
       ...membersOf(groups, group).map((one) => byColumn('requester', one)),

@@ -87,7 +87,8 @@ export const removeRange = (file: IndexFile, first: number, until: number): void
 export const noteRemovals = (file: IndexFile, at: Position, removals: number): void =>
   changeAt(file, at, () => void file.sql('UPDATE state SET removals = ?').run(removals));
 
-const tagsOf = ({ record, otherSets }: Columns) => [
+const tagsOf = ({ record, otherSets, exceptions }: Columns) => [
+  ...exceptions.map((key) => ['exception', key, record.entry] as const),
   ...rulesIn(record).map((rule) => ['rule', rule, record.entry] as const),
   ...otherSets.map((set) => ['set', set, record.entry] as const),
 ];

@@ -17,7 +17,7 @@ export function millisecondsOf({ time }: IndexedRecord): number | undefined {
 }
 
 /** The values of a row, in the order of the table. */
-export function valuesOf({ record, otherSets }: Columns): readonly SQLInputValue[] {
+export function valuesOf({ record, otherSets, exceptions }: Columns): readonly SQLInputValue[] {
   const { failed, warned, waived } = record;
   const hasLists = failed.length + warned.length + waived.length + otherSets.length > 0;
   return [
@@ -43,7 +43,7 @@ export function valuesOf({ record, otherSets }: Columns): readonly SQLInputValue
     record.previous?.relation,
     record.object,
     record.objects,
-    hasLists ? JSON.stringify({ failed, warned, waived, otherSets }) : undefined,
+    hasLists ? JSON.stringify({ failed, warned, waived, otherSets, exceptions }) : undefined,
   ].map((value) => value ?? null);
 }
 
@@ -78,5 +78,5 @@ export function columnsIn(row: StoredRow): Columns {
     waived: textsAt(lists, 'waived'),
     isPending,
   };
-  return { record, otherSets: textsAt(lists, 'otherSets') };
+  return { record, otherSets: textsAt(lists, 'otherSets'), exceptions: textsAt(lists, 'exceptions') };
 }

@@ -13,7 +13,7 @@ export function withQuery(path: string, query: Query = {}): string {
   return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`;
 }
 
-/** The filters of the list of decisions. `from` and `to` are RFC 3339 or dates. */
+/** The filters of the list of decisions. `from` and `to` are RFC 3339 or dates; `audits=no` leaves out background scans. */
 export type DecisionsQuery = Partial<
   Record<
     | 'environment'
@@ -25,6 +25,7 @@ export type DecisionsQuery = Partial<
     | 'group'
     | 'requester'
     | 'set'
+    | 'audits'
     | 'from'
     | 'to'
     | 'before',
@@ -33,9 +34,9 @@ export type DecisionsQuery = Partial<
 >;
 
 export const ADDRESSES = {
-  overview: () => '/ui',
-  organisation: () => '/ui/organisation',
-  exceptions: () => '/ui/exceptions',
+  overview: (query?: Query) => withQuery('/ui', query),
+  organisation: (query?: Query) => withQuery('/ui/organisation', query),
+  exceptions: (query?: Query) => withQuery('/ui/exceptions', query),
   deployments: (environment?: string) =>
     environment === undefined ? '/ui/deployments' : `/ui/deployments/${encoded(environment)}`,
   change: (environment: string, set: string) =>

@@ -16,6 +16,7 @@ export type {
   RecordIndex,
   RecordPage,
 } from './records.ts';
+export { NO_OWNER } from './records.ts';
 export type { PageName, Reply, Route, Section, SignReply, StreamEvent, Visit } from './route.ts';
 export type { Site, Sources, Updates } from './site.ts';
 export { openUpdates } from './updates.ts';

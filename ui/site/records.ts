@@ -44,6 +44,9 @@ export interface IndexedRecord {
   readonly isPending: boolean;
 }
 
+/** As a filter for project, group or team, this value selects the records that have none. */
+export const NO_OWNER = '(none)';
+
 /** Selects records. All members must match. */
 export interface RecordFilter {
   readonly scope: Scope;
@@ -69,6 +72,10 @@ export interface RecordFilter {
   readonly isLatestCheck?: true | undefined;
   /** A rule that failed, warned or was waived. */
   readonly rule?: string | undefined;
+  /** A waiver or an exemption that the decision used: see `waiverKey` and `exemptionKey` in ui/records. */
+  readonly exception?: string | undefined;
+  /** Leaves out background scans, which report the same objects again and refuse nothing. */
+  readonly withoutAudits?: true | undefined;
   /** Milliseconds of Unix time, both inclusive. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
@@ -91,10 +98,10 @@ export interface Counted {
 /** Selects the decisions to count. Times are widened to whole days in UTC. */
 export type CountFilter = Pick<
   RecordFilter,
-  'scope' | 'phase' | 'project' | 'group' | 'team' | 'rule' | 'from' | 'to'
+  'scope' | 'phase' | 'project' | 'group' | 'team' | 'rule' | 'from' | 'to' | 'withoutAudits'
 > & {
-  /** Leaves out background scans, which report the same objects again and refuse nothing. */
-  readonly withoutAudits?: true | undefined;
+  /** Answers faster by reading only counts with a denial. Of the numbers, only `denied` is then complete. */
+  readonly onlyDenials?: true | undefined;
 };
 
 /** One page of a list, the newest first. `next` is the value of `before` for the next page. */

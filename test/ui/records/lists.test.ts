@@ -10,6 +10,7 @@ import type {
   RecordFilter,
   RecordIndex,
 } from '../../../ui/site/index.ts';
+import { NO_OWNER } from '../../../ui/site/index.ts';
 import { hex, largeStatementWith } from '../../engine/record/fixture.ts';
 import { type Decided, decided, NOW, testSources } from '../site.ts';
 
@@ -89,7 +90,7 @@ function matches(
     time <= (to ?? Infinity) &&
     (verdict === undefined || verdict === (record.isPending ? 'pending' : record.verdict)) &&
     (isLatestCheck === undefined || latest === record) &&
-    Object.entries(equal).every(([name, value]) => Reflect.get(record, name) === value)
+    Object.entries(equal).every(([name, value]) => (Reflect.get(record, name) ?? NO_OWNER) === value)
   );
 }
 
@@ -109,6 +110,8 @@ describe('lists', () => {
       { project: 'tool' },
       { group: 'shop' },
       { team: 'bank' },
+      { project: NO_OWNER },
+      { group: NO_OWNER },
       { rule: 'b' },
       { isLatestCheck: true },
       { from: NOW.getTime() - 9 * DAY, to: NOW.getTime() - DAY - 1 },

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+// The state of all environments as one plain value. The overview page, `/v1/reports/summary` and `countersign status` all show it.
+// ui/overview/openapi.yaml describes each member. Times are RFC 3339, and days are dates in UTC.
+
+/** One thing that somebody should look at. */
+export interface Attention {
+  readonly state: 'failing' | 'unknown' | 'warning' | 'waiting';
+  readonly text: string;
+  /** The page with the details, as a path on the server. */
+  readonly href: string;
+}
+
+export interface NamedChange {
+  readonly set: string;
+  readonly name: string;
+  readonly stage: string;
+  readonly project?: string;
+  readonly group?: string;
+  readonly team?: string;
+}
+
+export interface WaitingChange extends NamedChange {
+  readonly since: string;
+  /** The roles that still lack approvals, and the people who can give them. */
+  readonly needs: readonly {
+    readonly role: string;
+    readonly missing: number;
+    readonly people: readonly string[];
+  }[];
+}
+
+export interface ApprovedChange extends NamedChange {
+  readonly time: string;
+  /** Empty if the rules alone allowed the change. `forge` is an approval that was imported and not signed. */
+  readonly approvers: readonly { readonly person: string; readonly how: 'key' | 'login' | 'forge' }[];
+}
+
+/** The changes of an environment. */
+export interface EnvironmentChanges {
+  readonly running: readonly NamedChange[];
+  readonly lastApproved?: ApprovedChange;
+  readonly waiting: readonly WaitingChange[];
+}
+
+export interface EnvironmentState {
+  readonly name: string;
+  /** Denials in the last seven days. */
+  readonly denied: number;
+  /** Absent if the changes could not be read. */
+  readonly changes?: EnvironmentChanges;
+  /** Whether the cluster runs the approved objects. Absent if no cluster is configured. */
+  readonly drift?: { readonly state: 'same' | 'differs' | 'unknown'; readonly text: string };
+}
+
+/** The decisions of one day or week. `from` and `to` are both included. */
+export interface TrendPeriod {
+  readonly from: string;
+  readonly to: string;
+  readonly decisions: number;
+  readonly denied: number;
+  /** Decisions that used a waiver, an exemption or break-glass. */
+  readonly waived: number;
+}
+
+export interface Trend {
+  readonly unit: 'day' | 'week';
+  /** The trend in a few words, and in a sentence. */
+  readonly finding: string;
+  readonly text: string;
+  /** The oldest first; the last one is still running. */
+  readonly periods: readonly TrendPeriod[];
+}
+
+export interface OpenException {
+  readonly kind: 'waiver' | 'exemption' | 'break-glass';
+  readonly environments: readonly string[];
+  /** Empty: every rule. */
+  readonly rules: readonly string[];
+  readonly covers: string;
+  readonly reason: string;
+  readonly ticket?: string;
+  /** The Project states no start for an exemption. */
+  readonly since?: string;
+  readonly until: string;
+  readonly renewals: number;
+  readonly signers: readonly string[];
+  readonly href?: string;
+  /** The owners of the latest decisions that used the exception. */
+  readonly owners: Readonly<Record<Dimension, readonly string[]>>;
+}
+
+export type HealthState = 'good' | 'warning' | 'failing' | 'unknown';
+
+export interface Health {
+  /** The worst state among the checks. */
+  readonly state: HealthState;
+  readonly checks: readonly {
+    readonly part: string;
+    readonly state: HealthState;
+    readonly text: string;
+    readonly next?: string;
+  }[];
+}
+
+export const DIMENSIONS = ['project', 'team', 'group'] as const;
+export type Dimension = (typeof DIMENSIONS)[number];
+
+/** One project, team or group. The row without a name has the decisions that belong to none. */
+export interface OwnerRow {
+  readonly name?: string;
+  readonly decisions: number;
+  readonly denied: number;
+  /** The denials in each period of the trend. */
+  readonly trend: readonly number[];
+  readonly waiting: number;
+  readonly exceptions: number;
+  /** The rule that denied most often. */
+  readonly rule?: { readonly id: string; readonly denied: number };
+}
+
+export interface RuleRow {
+  readonly id: string;
+  readonly denied: number;
+  readonly waived: number;
+  /** The number of projects in which the rule denied. */
+  readonly projects: number;
+}
+
+/** The decisions of the last days by owner and by rule. Each table begins with the most denials. */
+export interface Organisation {
+  readonly from: string;
+  readonly to: string;
+  readonly projects: readonly OwnerRow[];
+  readonly teams: readonly OwnerRow[];
+  readonly groups: readonly OwnerRow[];
+  readonly rules: readonly RuleRow[];
+}
+
+export interface Overview {
+  readonly time: string;
+  readonly headline: string;
+  /** The most urgent first. */
+  readonly attention: readonly Attention[];
+  /** Why lists and counts may lack something. Empty if everything was read. */
+  readonly incomplete: readonly string[];
+  readonly hasDecisions: boolean;
+  readonly environments: readonly EnvironmentState[];
+  readonly trend: Trend;
+  /** The oldest first. */
+  readonly exceptions: readonly OpenException[];
+  readonly health: Health;
+}
+
+export interface Summary extends Overview {
+  readonly organisation: Organisation;
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+// `GET /v1/reports/summary`: the whole summary as JSON, or one of its tables as CSV.
+import type { Table } from '../../pages/parts/index.ts';
+import type { Dimension, Overview } from '../../reports/summary/summary.ts';
+import { choiceIn, type Reply, type Site, UiError, type Visit } from '../site/index.ts';
+import { ownedBy, ownersIn } from './pages/exceptions.ts';
+import { type OverviewRequest, requestOf, TABLES, type TableName } from './request.ts';
+import { ownersOf, rulesOf } from './summary/organisation.ts';
+import type { Summaries } from './summary/summaries.ts';
+import { exceptionsTable } from './tables/exceptions.ts';
+import { ownersTable, rulesTable } from './tables/organisation.ts';
+import { environmentsTable, healthTable, trendTable } from './tables/overview.ts';
+
+export async function summaryReply(site: Site, summaries: Summaries, visit: Visit): Promise<Reply> {
+  const request = requestOf(site, visit);
+  const name = choiceIn(visit.query, 'table', TABLES);
+  if (name === undefined && !visit.wantsCsv)
+    return { kind: 'json', value: await summaries.summary(request, request.count) };
+  if (name === undefined)
+    throw new UiError(
+      'UI_REQUEST',
+      'a CSV file holds one table',
+      `add table=NAME, with one of ${TABLES.join(', ')}`,
+    );
+  const overview = await summaries.overview(request);
+  const [lack] = overview.incomplete;
+  // A spreadsheet has no place for a warning, and its numbers would pass for complete.
+  if (lack !== undefined && name !== 'health')
+    throw new UiError(
+      'UI_UNAVAILABLE',
+      `the table would be incomplete. ${lack}`,
+      'try again later, or ask for JSON, which names the missing parts',
+    );
+  return {
+    kind: 'csv',
+    name: `${name}-${request.days.to}.csv`,
+    table: tablesOf(site, overview, request, visit.query)[name](),
+  };
+}
+
+function tablesOf(
+  { records }: Site,
+  overview: Overview,
+  request: OverviewRequest,
+  query: URLSearchParams,
+): Readonly<Record<TableName, () => Table>> {
+  const { trend } = overview;
+  const owners = (by: Dimension) => () =>
+    ownersTable(ownersOf(records, overview, { ...request, by }), { ...request, by, trend });
+  return {
+    environments: () => environmentsTable(overview.environments, request),
+    trend: () => trendTable(trend, request),
+    exceptions: () => exceptionsTable(ownedBy(overview.exceptions, ownersIn(query)), request),
+    health: () => healthTable(overview.health),
+    projects: owners('project'),
+    teams: owners('team'),
+    groups: owners('group'),
+    rules: () => rulesTable(rulesOf(records, request.scope, request.days), request),
+  };
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+// `/ui`: what needs attention, then environments, trend, exceptions, health and teams.
+import {
+  barsPart,
+  dayText,
+  emptyPart,
+  fold,
+  type Html,
+  headline,
+  html,
+  mark,
+  type Part,
+  plural,
+  section,
+  tablePart,
+} from '../../../pages/parts/index.ts';
+import type { Attention, Overview, OwnerRow } from '../../../reports/summary/summary.ts';
+import { ADDRESSES, type Reply, type Site, type Visit } from '../../site/index.ts';
+import { csvAddress, type OverviewRequest, requestOf } from '../request.ts';
+import { ownersOf } from '../summary/organisation.ts';
+import type { Summaries } from '../summary/summaries.ts';
+import { MARKS } from '../tables/cells.ts';
+import { exceptionsTable } from '../tables/exceptions.ts';
+import { ownersTable } from '../tables/organisation.ts';
+import { healthTable, trendTable } from '../tables/overview.ts';
+import { environmentsPart } from './environments.ts';
+import { exceptionsText, noExceptionsPart } from './exceptions.ts';
+import { deniedText, healthText } from './organisation.ts';
+import { morePart, narrowedPart, sheetPart, viewsPart } from './parts.ts';
+
+const [MOST_ATTENTION, MOST_EXCEPTIONS, MOST_TEAMS] = [6, 5, 8];
+
+export async function overviewPage(site: Site, summaries: Summaries, visit: Visit): Promise<Reply> {
+  const request = requestOf(site, visit);
+  const overview = await summaries.overview(request);
+  const teams = ownersOf(site.records, overview, { ...request, by: 'team' });
+  const main = [
+    headline({
+      above: narrowedPart(request, ADDRESSES.overview()),
+      title: overview.headline,
+      lead: leadOf(overview),
+      below: [attentionPart(overview.attention), viewsPart('overview', request)],
+    }),
+    environmentsPart(overview, request),
+    trendPart(overview, request),
+    exceptionsPart(overview, request),
+    healthPart(overview, request),
+    teamsPart(teams, overview, request),
+  ];
+  return { kind: 'page', title: 'Overview', current: 'overview', main, isLive: true };
+}
+
+function leadOf({ attention, hasDecisions, health }: Overview): Part {
+  const guard = html`<a href="#health">${healthText(health)}</a>.`;
+  if (attention.length > 0) return guard;
+  return hasDecisions
+    ? html`No change waits, and no exception ends within 7 days. ${guard}`
+    : html`Each recorded check and each admission appears here within seconds. ${guard}`;
+}
+
+function attentionPart(attention: readonly Attention[]): Part {
+  if (attention.length === 0) return undefined;
+  const list = (items: readonly Attention[]): Html =>
+    html`<ul>${items.map(({ state, text, href }) => html`<li>${mark(MARKS[state], html`<a href="${href}">${text}</a>`)}</li>`)}</ul>`;
+  const rest = attention.slice(MOST_ATTENTION);
+  return html`<div class="ov-attention">${list(attention.slice(0, MOST_ATTENTION))}${rest.length === 0 ? undefined : fold(`${rest.length} more`, list(rest))}</div>`;
+}
+
+function trendPart({ trend, hasDecisions, incomplete }: Overview, request: OverviewRequest): Html {
+  if (!hasDecisions && incomplete.length === 0)
+    return section(
+      'No decisions yet',
+      'Denials and waivers are charted here by day, and later by week.',
+      emptyPart(
+        'Record a check, or send admissions to this server:',
+        'countersign check . --record record.json',
+      ),
+    );
+  const { unit, periods, finding, text } = trend;
+  const bars = periods.map(({ from, denied, waived }) => ({
+    label: dayText(new Date(from)),
+    denials: denied,
+    waivers: waived,
+  }));
+  const legend = html`<p class="ov-legend">${mark('deny', 'Denied')}${mark('waived', 'With a waiver, exemption or break-glass')}<span class="quiet">by ${unit} in UTC; the last ${unit} is still running</span></p>`;
+  const chart = barsPart(
+    bars,
+    `Denials and waivers by ${unit}. ${finding}. The table below has the numbers.`,
+  );
+  const table = fold(
+    'The same as a table',
+    tablePart(trendTable(trend, request), csvAddress('trend', request)),
+  );
+  return section(finding, text, html`<div class="ov-trend">${legend}${chart}${table}</div>`);
+}
+
+function exceptionsPart(overview: Overview, request: OverviewRequest): Html {
+  const { exceptions } = overview;
+  if (exceptions.length === 0)
+    return section(
+      'Exceptions',
+      'Waivers, exemptions and break-glass are listed here while they last.',
+      noExceptionsPart(overview),
+    );
+  const more =
+    exceptions.length > MOST_EXCEPTIONS
+      ? morePart(ADDRESSES.exceptions({ environment: request.environment }), `See all ${exceptions.length}`)
+      : undefined;
+  return section(
+    plural(exceptions.length, 'open exception'),
+    [exceptionsText(exceptions, request.now), more],
+    sheetPart(
+      exceptionsTable(exceptions.slice(0, MOST_EXCEPTIONS), request),
+      csvAddress('exceptions', request),
+    ),
+  );
+}
+
+function healthPart({ health }: Overview, request: OverviewRequest): Html {
+  const good = health.checks.filter(({ state }) => state === 'good').length;
+  const sentence = `${good} of ${plural(health.checks.length, 'part')} ${good === 1 ? 'works' : 'work'} as expected.${request.isAdministrator ? '' : ' Administrators see the details.'}`;
+  return html`<div id="health">${section(healthText(health), sentence, sheetPart(healthTable(health), csvAddress('health', request)))}</div>`;
+}
+
+function teamsPart(
+  teams: readonly OwnerRow[],
+  { trend, incomplete }: Overview,
+  request: OverviewRequest,
+): Part {
+  if (teams.length === 0) return undefined;
+  const { environment, count: days } = request;
+  return section(
+    'Teams',
+    [
+      incomplete.length === 0 ? `${deniedText(teams, 'team', request)}.` : 'The numbers may be too low.',
+      morePart(ADDRESSES.organisation({ environment, days }), 'See all projects'),
+      morePart(ADDRESSES.organisation({ by: 'team', environment, days }), 'See all teams'),
+    ],
+    sheetPart(
+      ownersTable(teams.slice(0, MOST_TEAMS), { ...request, by: 'team', trend }),
+      csvAddress('teams', request),
+    ),
+  );
+}

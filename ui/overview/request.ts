@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads the parameters that the routes of the overview share.
+import { environmentsOf } from '../records/index.ts';
+import { narrowed, notFound, numberIn, type Site, textIn, type Visit, withQuery } from '../site/index.ts';
+import { type Days, lastDays, type Question } from './summary/question.ts';
+import { DEFAULT_DAYS } from './summary/summaries.ts';
+import type { Frame } from './tables/cells.ts';
+
+export const SUMMARY_PATH = '/v1/reports/summary';
+export const TABLES = [
+  'environments',
+  'trend',
+  'exceptions',
+  'health',
+  'projects',
+  'teams',
+  'groups',
+  'rules',
+] as const;
+export type TableName = (typeof TABLES)[number];
+
+const MOST_DAYS = 366;
+
+export interface OverviewRequest extends Question, Frame {
+  /** The parameter `days`, if it was given. */
+  readonly count: number | undefined;
+  readonly days: Days;
+}
+
+/** @throws {UiError} UI_REQUEST, or UI_NOT_FOUND for an environment that is unknown or outside the visitor's scope */
+export function requestOf(site: Site, { visitor, query }: Visit): OverviewRequest {
+  const environment = textIn(query, 'environment');
+  if (environment !== undefined && !environmentsOf(site, visitor.scope).includes(environment))
+    throw notFound(`the environment ${JSON.stringify(environment)}`);
+  const [now, count] = [site.host.now(), numberIn(query, 'days', { least: 1, most: MOST_DAYS })];
+  const { isAdministrator, person } = visitor;
+  return {
+    scope: narrowed(visitor.scope, environment),
+    isAdministrator,
+    person,
+    now,
+    environment,
+    count,
+    days: lastDays(now, count ?? DEFAULT_DAYS),
+  };
+}
+
+/** The address of a table as CSV. */
+export const csvAddress = (
+  table: TableName,
+  { environment, count }: OverviewRequest,
+  more: Parameters<typeof withQuery>[1] = {},
+): string => withQuery(SUMMARY_PATH, { table, environment, days: count, ...more, format: 'csv' });

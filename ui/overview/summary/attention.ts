@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the things that need somebody, and says them in a headline.
+import { reviewsOf } from '../../../engine/people/reviews.ts';
+import { durationText, plural } from '../../../pages/parts/index.ts';
+import type {
+  Attention,
+  EnvironmentState,
+  Health,
+  OpenException,
+  Overview,
+} from '../../../reports/summary/summary.ts';
+import { counted, namesText, needsText } from '../../../reports/summary/words.ts';
+import { waiverRequests } from '../../people/index.ts';
+import { DAY_MS } from '../../records/index.ts';
+import { ADDRESSES, type Site, sees } from '../../site/index.ts';
+import { NOT_ASKED } from './health.ts';
+import { filterOf, lastDays, onlyEnvironment, type Question } from './question.ts';
+
+const ORDER: readonly Attention['state'][] = ['failing', 'unknown', 'warning', 'waiting'];
+const HEALTH = `${ADDRESSES.overview()}#health`;
+
+/** An exception that ends within this time needs a fix or a renewal now. */
+export const endsSoon = ({ until }: OpenException, now: Date): boolean =>
+  Date.parse(until) - now.getTime() <= 7 * DAY_MS;
+
+type Facts = Pick<Overview, 'environments' | 'exceptions' | 'health' | 'incomplete'>;
+
+/** @param signed the result of `unsignedIn` */
+export function attentionOf(
+  site: Site,
+  facts: Facts,
+  signed: readonly Attention[],
+  question: Question,
+): readonly Attention[] {
+  const { environments, exceptions, health, incomplete } = facts;
+  const all: readonly Attention[] = [
+    ...ofHealth(health),
+    ...incomplete.map((text) => ({ state: 'unknown' as const, text, href: HEALTH })),
+    // Production comes last among the environments, and first here.
+    ...environments.toReversed().flatMap(ofDrift),
+    ...ofExceptions(exceptions, question),
+    ...ofErrors(site, question),
+    ...ofWaiting(environments, question),
+    ...signed,
+  ];
+  return all.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
+}
+
+export function headlineOf(
+  attention: readonly Attention[],
+  { health, hasDecisions }: Pick<Overview, 'health' | 'hasDecisions'>,
+): string {
+  if (attention.length > 0) return `${counted(attention.length, 'thing needs', 'things need')} attention`;
+  if (!hasDecisions) return 'Nothing has been decided yet';
+  return health.state === 'good' ? 'Nothing needs attention' : 'Nothing in the records needs attention';
+}
+
+const ofHealth = ({ checks }: Health): readonly Attention[] =>
+  checks.flatMap((check) =>
+    check.state === 'good' || check === NOT_ASKED
+      ? []
+      : [{ state: check.state, text: `${check.part}: ${check.text}`, href: HEALTH }],
+  );
+
+const ofDrift = ({ name, drift }: EnvironmentState): readonly Attention[] =>
+  drift?.state === 'differs'
+    ? [{ state: 'warning', text: `In ${name}: ${drift.text}`, href: ADDRESSES.deployments(name) }]
+    : [];
+
+function ofExceptions(exceptions: readonly OpenException[], { now, scope }: Question): readonly Attention[] {
+  const href = ADDRESSES.exceptions({ environment: onlyEnvironment(scope) });
+  const ending = exceptions.filter((one) => one.kind !== 'break-glass' && endsSoon(one, now)).length;
+  const texts = [
+    ...exceptions
+      .filter(({ kind }) => kind === 'break-glass')
+      .map(
+        ({ environments, until, ticket }) =>
+          `Break-glass for ${ticket} is open in ${environments.join(', ')}, and ends in ${durationText(Date.parse(until) - now.getTime())}.`,
+      ),
+    ...(ending === 0 ? [] : [`${counted(ending, 'exception ends', 'exceptions end')} within 7 days.`]),
+  ];
+  return texts.map((text) => ({ state: 'warning', text, href }));
+}
+
+function ofErrors({ records }: Site, { scope, now }: Question): readonly Attention[] {
+  const days = lastDays(now, 2);
+  const errors = records.count(filterOf(scope, days), [])[0]?.errors ?? 0;
+  const href = ADDRESSES.decisions({
+    verdict: 'error',
+    environment: onlyEnvironment(scope),
+    audits: 'no',
+    ...days,
+  });
+  return errors === 0
+    ? []
+    : [
+        {
+          state: 'warning',
+          text: `${plural(errors, 'decision')} ended without an answer since yesterday.`,
+          href,
+        },
+      ];
+}
+
+function ofWaiting(
+  environments: readonly EnvironmentState[],
+  { now, person }: Question,
+): readonly Attention[] {
+  const waiting = environments
+    .flatMap(({ name, changes }) => (changes?.waiting ?? []).map((change) => ({ environment: name, change })))
+    .sort((a, b) => Date.parse(a.change.since) - Date.parse(b.change.since));
+  const [oldest] = waiting;
+  if (oldest === undefined) return [];
+  const { environment, change } = oldest;
+  const yours = waiting.filter((one) =>
+    one.change.needs.some(({ people }) => people.some((name) => name === person)),
+  ).length;
+  const waited = durationText(now.getTime() - Date.parse(change.since));
+  if (waiting.length === 1) {
+    const text = `${change.name} has waited ${waited} in ${environment} for ${yours > 0 ? 'an approval that you can give' : needsText(change)}.`;
+    return [
+      {
+        state: 'waiting',
+        text,
+        href: (yours > 0 ? ADDRESSES.approval : ADDRESSES.change)(environment, change.set),
+      },
+    ];
+  }
+  const text = `${plural(waiting.length, 'change')} wait for approval, the oldest for ${waited}.${yours === 0 ? '' : ` You can approve ${yours}.`}`;
+  return [{ state: 'waiting', text, href: ADDRESSES.approvals() }];
+}
+
+/** The waivers that wait for an approval, and the break-glass statements that wait for their review. */
+export async function unsignedIn(site: Site, { scope, now }: Question): Promise<readonly Attention[]> {
+  const project = site.found()?.project;
+  if (project === undefined) return [];
+  const found: Attention[] = [];
+  for (const environment of project.environments.filter(({ name }) => sees(scope, name)).reverse()) {
+    const { name } = environment;
+    const gathered = await site.people.gathered(name);
+    const [first, ...others] = waiverRequests(gathered, project, now).filter(
+      ({ state }) => state === 'waiting',
+    );
+    if (first !== undefined)
+      found.push(
+        others.length === 0
+          ? {
+              state: 'waiting',
+              text: `A waiver of ${first.rule} waits in ${name} for ${namesText(first.able, 'or') || 'an approver'}.`,
+              href: ADDRESSES.waiver(name, first.id),
+            }
+          : {
+              state: 'waiting',
+              text: `${others.length + 1} waivers wait for approval in ${name}.`,
+              href: ADDRESSES.approvals(),
+            },
+      );
+    const reviews = reviewsOf(gathered.signed, environment, now).filter(
+      ({ state, until }) => state !== 'reviewed' && Date.parse(until) <= now.getTime(),
+    );
+    for (const [incident, own] of Map.groupBy(reviews, (one) => one.incident)) {
+      const isOverdue = own.some(({ state }) => state === 'overdue');
+      const text = `The review of break-glass ${incident} in ${name} is ${isOverdue ? 'overdue' : 'still to be signed'}.`;
+      found.push({ state: isOverdue ? 'warning' : 'waiting', text, href: ADDRESSES.approvals() });
+    }
+  }
+  return found;
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+// The health of the guard. Paths, hosts and errors are only for administrators.
+import { parseJson } from '../../../attest/parse.ts';
+import { DELIVERY_TYPES } from '../../../engine/record/delivery.ts';
+import { outcomeOf } from '../../../engine/record/outcome.ts';
+import { plural } from '../../../pages/parts/index.ts';
+import { messageOf } from '../../../project/cause.ts';
+import type { Health, HealthState } from '../../../reports/summary/summary.ts';
+import { DAY_MS } from '../../records/index.ts';
+import type { HealthCheck, Site } from '../../site/index.ts';
+import type { Question } from './question.ts';
+
+/** The worst first. */
+const STATES: readonly HealthState[] = ['failing', 'unknown', 'warning', 'good'];
+const MOST_STATEMENTS = 100;
+
+const worstOf = (checks: readonly HealthCheck[]): HealthState =>
+  STATES.find((state) => checks.some((check) => check.state === state)) ?? 'unknown';
+
+/** The check that stands for the webhook and its certificates when no server was asked. */
+export const NOT_ASKED: HealthCheck = {
+  part: 'Webhook',
+  state: 'unknown',
+  text: 'The health of the webhook and its certificates is unknown, because no server was asked.',
+  next: 'run countersign status --server URL, or countersign doctor',
+};
+
+export async function healthOf(site: Site, question: Question): Promise<Health> {
+  const checks = [...(await ofServer(site)), ...ofIndex(site), ...(await ofCoverage(site, question))];
+  return { state: worstOf(checks), checks: question.isAdministrator ? checks : withoutDetails(checks) };
+}
+
+async function ofServer({ server }: Site): Promise<readonly HealthCheck[]> {
+  try {
+    return (await server?.health()) ?? [NOT_ASKED];
+  } catch (error) {
+    return [
+      {
+        part: 'Webhook',
+        state: 'unknown',
+        text: `The server did not report its health: ${messageOf(error)}`,
+        next: 'read the log of the server',
+      },
+    ];
+  }
+}
+
+/** A server reports on its ledger itself, but cannot know whether old records can still be read. */
+function ofIndex({ records, server }: Site): readonly HealthCheck[] {
+  const { total, trouble } = records.progress();
+  const part = server === undefined ? 'Ledger' : 'Reading of the ledger';
+  if (trouble !== undefined)
+    return [
+      {
+        part,
+        state: 'failing',
+        text: `Records cannot be read: ${trouble}`,
+        next: 'run countersign records verify',
+      },
+    ];
+  if (server !== undefined || total === 0) return [];
+  return [{ part, state: 'good', text: `The ledger has ${plural(total, 'record')} and can be read.` }];
+}
+
+/** The server's own checks are about now. The ledger also knows when changes could pass unjudged in the last seven days. */
+async function ofCoverage({ records }: Site, { now }: Question): Promise<readonly HealthCheck[]> {
+  const gap = records
+    .list({ scope: 'all', kind: 'other', from: now.getTime() - 7 * DAY_MS }, { limit: MOST_STATEMENTS })
+    .records.find(({ predicateType }) => predicateType === DELIVERY_TYPES['coverage-gap']);
+  if (gap === undefined) return [];
+  const row = await records.row(gap.entry).catch(() => undefined);
+  const outcome = row && outcomeOf(parseJson(Buffer.from(row.payload).toString('utf8')));
+  return [
+    {
+      part: 'Coverage',
+      state: 'warning',
+      text: `The guard had a gap in the last 7 days: ${outcome ?? `see entry ${gap.entry} of the ledger`}.`,
+      next: 'run countersign audit to find the changes that were made in that time',
+    },
+  ];
+}
+
+const PLAIN: Readonly<Record<HealthState, string>> = {
+  good: 'This part works.',
+  warning: 'This part needs a look.',
+  failing: 'This part does not work.',
+  unknown: 'The state of this part is unknown.',
+};
+
+/** Parts are reduced to fixed names, because the name of a record source can be an address. */
+const PARTS = [
+  [/ledger/i, 'Ledger'],
+  [/certificate|^CA\b/i, 'Certificates'],
+] as const;
+
+const withoutDetails = (checks: readonly HealthCheck[]): readonly HealthCheck[] =>
+  [...Map.groupBy(checks, ({ part }) => PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook')].map(
+    ([part, own]) => {
+      const state = worstOf(own);
+      return {
+        part,
+        state,
+        text: PLAIN[state],
+        ...(state === 'good' ? {} : { next: 'ask an administrator, who sees the details' }),
+      };
+    },
+  );

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+import { DAY_MS, dateOf, dayOf } from '../../records/index.ts';
+import type { CountFilter, Scope } from '../../site/index.ts';
+
+/** Whose overview is wanted, and when. */
+export interface Question {
+  readonly scope: Scope;
+  /** Whether the answer may name paths, hosts and errors of the server. */
+  readonly isAdministrator: boolean;
+  /** The visitor's name among the Project's people. */
+  readonly person?: string | undefined;
+  readonly now: Date;
+}
+
+/** Whole days in UTC, both included. */
+export interface Days {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The period of so many days that ends today. */
+export function lastDays(now: Date, days: number): Days {
+  const today = dayOf(now.getTime());
+  return { from: dateOf(today - days + 1), to: dateOf(today) };
+}
+
+/** Selects the checks and admissions of some days. */
+export const filterOf = (scope: Scope, { from, to }: Days): CountFilter => ({
+  scope,
+  withoutAudits: true,
+  from: Date.parse(from),
+  to: Date.parse(to) + DAY_MS - 1,
+});
+
+/** The environment that links keep, if the scope has only one. */
+export const onlyEnvironment = (scope: Scope): string | undefined =>
+  scope !== 'all' && scope.length === 1 ? scope[0] : undefined;
+
+export const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);

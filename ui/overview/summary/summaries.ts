@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Assembles the overview for one visitor. A part that cannot be read is named in `incomplete`, and the other parts are still shown.
+import { messageOf } from '../../../project/cause.ts';
+import type { Dimension, EnvironmentState, Overview, Summary } from '../../../reports/summary/summary.ts';
+import { driftOf } from '../../cluster/index.ts';
+import { exceptionsOf } from '../../people/index.ts';
+import { environmentsOf, member } from '../../records/index.ts';
+import type { Site } from '../../site/index.ts';
+import { attentionOf, headlineOf, unsignedIn } from './attention.ts';
+import { openChangesReader } from './changes.ts';
+import { withOwners } from './exceptions.ts';
+import { healthOf } from './health.ts';
+import { ownersOf, rulesOf } from './organisation.ts';
+import { filterOf, lastDays, type Question } from './question.ts';
+import { trendOf } from './trend.ts';
+
+/** The number of days that the tables by owner cover, unless the question names another. */
+export const DEFAULT_DAYS = 30;
+
+export interface Summaries {
+  overview(question: Question): Promise<Overview>;
+  /** The overview with the tables by owner and rule. */
+  summary(question: Question, days?: number): Promise<Summary>;
+  close(): void;
+}
+
+export function openSummaries(site: Site): Summaries {
+  const { records } = site;
+  const reader = openChangesReader(site);
+
+  async function overview(question: Question): Promise<Overview> {
+    const { scope, now, isAdministrator } = question;
+    const unread = unreadIn(site);
+    const troubles = new Set(unread);
+    const note = (text: string, why: string): undefined =>
+      void troubles.add(isAdministrator ? `${text}: ${why}` : `${text}.`);
+    const noting = (text: string) => (error: unknown) => note(text, messageOf(error));
+    const denials = records.count(filterOf(scope, lastDays(now, 7)), ['environment']);
+    const stateOf = async (name: string): Promise<EnvironmentState> => {
+      const [changes, drift] = await Promise.all([
+        reader.read(name).catch(noting(`The changes of ${name} cannot be read`)),
+        driftIn(site, name),
+      ]);
+      const denied = denials.find(({ keys }) => keys.environment === name)?.denied ?? 0;
+      return { name, denied, ...member('changes', changes), ...member('drift', drift) };
+    };
+    const [environments, excepted, unsigned = [], health] = await Promise.all([
+      Promise.all(environmentsOf(site, scope).map(stateOf)),
+      exceptionsOf(site, scope).catch(noting(STATEMENTS)),
+      unsignedIn(site, question).catch(noting(STATEMENTS)),
+      healthOf(site, question),
+    ]);
+    const [trouble] = excepted?.troubles ?? [];
+    if (trouble !== undefined) note(STATEMENTS, trouble);
+    const facts = {
+      incomplete: [...troubles],
+      hasDecisions: records.count({ scope }, []).length > 0,
+      environments,
+      trend: trendOf(records, question, unread.length === 0),
+      exceptions: (excepted?.open ?? []).map((one) => withOwners(records, one)),
+      health,
+    };
+    const attention = attentionOf(site, facts, unsigned, question);
+    return { time: now.toISOString(), headline: headlineOf(attention, facts), attention, ...facts };
+  }
+
+  async function summary(question: Question, count = DEFAULT_DAYS): Promise<Summary> {
+    const [whole, days, { scope }] = [await overview(question), lastDays(question.now, count), question];
+    const owners = (by: Dimension) => ownersOf(records, whole, { scope, days, by });
+    const tables = {
+      projects: owners('project'),
+      teams: owners('team'),
+      groups: owners('group'),
+      rules: rulesOf(records, scope, days),
+    };
+    return { ...whole, organisation: { ...days, ...tables } };
+  }
+
+  return { overview, summary, close: reader.close };
+}
+
+const STATEMENTS = 'Some signed statements cannot be read, so approvals and exceptions may be missing';
+
+/** On a busy server the index is always a moment behind. Only a longer lag is worth a word. */
+const USUAL_LAG = 1_000;
+
+function unreadIn({ records }: Site): readonly string[] {
+  const { done, total, trouble } = records.progress();
+  if (trouble !== undefined) return ['Some records cannot be read, so lists and counts are incomplete.'];
+  const isBehind = total - done > USUAL_LAG || done < total / 2;
+  return isBehind
+    ? [
+        `The ledger is still being read (${Math.floor((100 * done) / total)}%), so lists and counts are incomplete.`,
+      ]
+    : [];
+}
+
+async function driftIn(site: Site, environment: string): Promise<EnvironmentState['drift']> {
+  if (site.cluster === undefined) return undefined;
+  try {
+    const { state, text } = await driftOf(site, environment);
+    return { state, text };
+  } catch {
+    return { state: 'unknown', text: 'The cluster cannot be compared with the records.' };
+  }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// Denials and waivers over time: by day while the ledger is young, and by week after that.
+import { plural } from '../../../pages/parts/index.ts';
+import type { Trend, TrendPeriod } from '../../../reports/summary/summary.ts';
+import { dateOf, dayOf, mondayOf } from '../../records/index.ts';
+import type { Counted, RecordIndex } from '../../site/index.ts';
+import { filterOf, lastDays, type Question, sum } from './question.ts';
+
+const [FEWEST_DAYS, MOST_DAYS, MOST_WEEKS] = [7, 21, 12];
+
+const numberOf = (date: string | undefined): number => dayOf(Date.parse(date ?? ''));
+
+export function trendOf(records: RecordIndex, { scope, now }: Question, isComplete: boolean): Trend {
+  const today = dayOf(now.getTime());
+  const weeks = records.count({ scope, withoutAudits: true, to: now.getTime() }, ['week']);
+  const days = records.count(filterOf(scope, lastDays(now, MOST_DAYS)), ['day']);
+  const isYoung =
+    sum(days.map(({ decisions }) => decisions)) === sum(weeks.map(({ decisions }) => decisions));
+  const [unit, length, counted] = isYoung ? (['day', 1, days] as const) : (['week', 7, weeks] as const);
+  const byStart = new Map(counted.map((one) => [numberOf(one.keys[unit]), one]));
+  const first = Math.min(today, ...byStart.keys());
+  const start = isYoung
+    ? Math.min(first, today - FEWEST_DAYS + 1)
+    : Math.max(first, mondayOf(today) - 7 * (MOST_WEEKS - 1));
+  const periods = Array.from(
+    { length: Math.floor((today - start) / length) + 1 },
+    (_, index): TrendPeriod => {
+      const from = start + index * length;
+      const { decisions = 0, denied = 0, waived = 0 } = byStart.get(from) ?? {};
+      return {
+        from: dateOf(from),
+        to: dateOf(Math.min(today, from + length - 1)),
+        decisions,
+        denied,
+        waived,
+      };
+    },
+  );
+  if (!isComplete)
+    return {
+      unit,
+      finding: 'Denials so far',
+      text: 'Some records are not counted, so the numbers may be too low.',
+      periods,
+    };
+  const isComparable = !isYoung || first <= today - 14;
+  return { unit, ...((isComparable ? changeIn(days, today) : undefined) ?? totalOf(periods, unit)), periods };
+}
+
+/** Compares whole days only, because the unfinished day would always look like a fall. */
+function changeIn(days: readonly Counted[], today: number): Pick<Trend, 'finding' | 'text'> | undefined {
+  const week = (ago: number, column: 'denied' | 'waived'): number =>
+    sum(
+      days
+        .filter(({ keys }) => Math.ceil((today - numberOf(keys.day)) / 7) === ago)
+        .map((one) => one[column]),
+    );
+  const [before, after] = [week(2, 'denied'), week(1, 'denied')];
+  if (before === 0) return undefined;
+  const percent = Math.floor((100 * Math.abs(after - before)) / before);
+  return {
+    finding:
+      percent === 0 ? 'Denials are steady' : `Denials are ${after < before ? 'down' : 'up'} by ${percent}%`,
+    text: `The 7 days before today had ${plural(after, 'denial')}, after ${before.toLocaleString('en-US')} in the week before. Decisions with a waiver went from ${week(2, 'waived')} to ${week(1, 'waived')}.`,
+  };
+}
+
+function totalOf(periods: readonly TrendPeriod[], unit: Trend['unit']): Pick<Trend, 'finding' | 'text'> {
+  const total = (column: 'decisions' | 'denied' | 'waived'): number => sum(periods.map((one) => one[column]));
+  const span = plural(periods.length, unit);
+  if (total('decisions') === 0)
+    return {
+      finding: `No decisions in ${span}`,
+      text: 'No check and no admission was recorded in this time.',
+    };
+  return {
+    finding: `${total('denied') === 0 ? 'No denials' : plural(total('denied'), 'denial')} in ${span}`,
+    text: `Of ${plural(total('decisions'), 'decision')}, ${total('waived').toLocaleString('en-US')} used a waiver.`,
+  };
+}

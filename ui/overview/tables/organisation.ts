@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+// The tables by owner and by rule. Each number links to the things that it counts.
+import {
+  capitalised,
+  html,
+  meterPart,
+  plural,
+  sparkPart,
+  type Table,
+  tableOf,
+} from '../../../pages/parts/index.ts';
+import type { Dimension, OwnerRow, RuleRow, Trend } from '../../../reports/summary/summary.ts';
+import { ADDRESSES, type DecisionsQuery, NO_OWNER } from '../../site/index.ts';
+import type { Days } from '../summary/question.ts';
+import { countCell, decisionsAddress, type Frame } from './cells.ts';
+
+export function ownersTable(
+  rows: readonly OwnerRow[],
+  { by, days, trend, ...frame }: Frame & { by: Dimension; days: Days; trend: Trend },
+): Table {
+  const own = ({ name }: OwnerRow) => ({ [by]: name ?? NO_OWNER });
+  const decisions = (row: OwnerRow, query: DecisionsQuery): string =>
+    decisionsAddress(frame, { ...own(row), ...query });
+  const { unit, periods } = trend;
+  return tableOf(
+    `Decisions by ${by}`,
+    [
+      {
+        name: capitalised(by),
+        cell: ({ name }) => name ?? { text: NO_OWNER, shown: html`<span class="quiet">No ${by}</span>` },
+      },
+      { name: 'Decisions', isNumber: true, cell: (row) => countCell(row.decisions, decisions(row, days)) },
+      {
+        name: 'Denied',
+        isNumber: true,
+        cell: (row) => countCell(row.denied, decisions(row, { verdict: 'deny', ...days })),
+      },
+      {
+        name: `Denied over ${plural(periods.length, unit)}`,
+        only: 'page',
+        cell: (row) => ({ text: '', shown: sparkPart(row.trend) }),
+      },
+      {
+        name: 'Waiting',
+        isNumber: true,
+        cell: (row) => countCell(row.waiting, decisions(row, { verdict: 'pending' })),
+      },
+      {
+        name: 'Exceptions',
+        isNumber: true,
+        cell: (row) =>
+          countCell(row.exceptions, ADDRESSES.exceptions({ environment: frame.environment, ...own(row) })),
+      },
+      {
+        name: 'Denied most by',
+        cell: (row) =>
+          row.rule && {
+            text: row.rule.id,
+            shown: html`<a href="${decisions(row, { verdict: 'deny', rule: row.rule.id, ...days })}"><code>${row.rule.id}</code></a>`,
+          },
+      },
+      ...periods.map(({ from }, index) => ({
+        name: `Denied ${unit === 'day' ? 'on' : 'in the week from'} ${from}`,
+        only: 'csv' as const,
+        cell: (row: OwnerRow) => row.trend[index],
+      })),
+    ],
+    rows,
+  );
+}
+
+export const rulesTable = (rows: readonly RuleRow[], { days, ...frame }: Frame & { days: Days }): Table =>
+  tableOf(
+    'Denials by rule',
+    [
+      {
+        name: 'Rule',
+        cell: ({ id }) => ({ text: id, shown: html`<a href="${ADDRESSES.rule(id)}"><code>${id}</code></a>` }),
+      },
+      {
+        name: 'Denied',
+        isNumber: true,
+        cell: ({ id, denied }) =>
+          countCell(denied, decisionsAddress(frame, { verdict: 'deny', rule: id, ...days })),
+      },
+      {
+        name: 'Share',
+        only: 'page',
+        cell: ({ denied }) => ({ text: '', shown: meterPart(denied / (rows[0]?.denied ?? 1)) }),
+      },
+      { name: 'In projects', isNumber: true, cell: ({ projects }) => projects },
+      { name: 'Waived', isNumber: true, cell: ({ waived }) => waived },
+    ],
+    rows,
+  );
