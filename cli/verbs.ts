@@ -69,6 +69,11 @@ export const VERBS: Readonly<Record<string, VerbEntry<keyof typeof TASKS>>> = {
     summary: 'examine the webhook and what it depends on',
     load: async () => (await import('./doctor/doctor.ts')).doctor,
   },
+  status: {
+    task: 'clusters',
+    summary: 'show what runs, waits and needs attention',
+    load: async () => (await import('./status/status.ts')).status,
+  },
   rollout: {
     task: 'clusters',
     summary: 'show by team what deny would refuse',

@@ -16,15 +16,19 @@ export interface Server {
   readonly ca?: string;
 }
 
-/** One question to a server. */
-interface Question extends Server {
-  readonly environment: string;
-  /** The types of the files that the job found and does not send. */
-  readonly unsent?: readonly string[];
+/** One request to a server. */
+interface Call extends Server {
   /** The id token of the job. It is sent only to this server, after the certificate of the server is verified. */
   readonly token?: string;
   /** Two minutes by default. */
   readonly timeoutMs?: number;
+}
+
+/** One question about a set. */
+interface Question extends Call {
+  readonly environment: string;
+  /** The types of the files that the job found and does not send. */
+  readonly unsent?: readonly string[];
 }
 
 const MIB = 1024 * 1024;
@@ -43,10 +47,15 @@ export function serverOf(args: Args): Server {
       'for example https://countersign.example:8443',
     );
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/v1/check`;
+  return { url, ...caOf(args) };
+}
+
+/** The certificates of `--server-ca`. @throws {UsageError} if the file has none @throws {EngineError} INPUT_UNREADABLE */
+export function caOf(args: Args): Pick<Server, 'ca'> {
   const file = args.text('server-ca');
-  if (file === undefined) return { url };
+  if (file === undefined) return {};
   const ca = Buffer.from(readSource(file).bytes).toString('latin1');
-  if (ca.includes('-----BEGIN CERTIFICATE-----')) return { url, ca };
+  if (ca.includes('-----BEGIN CERTIFICATE-----')) return { ca };
   throw new UsageError(
     `--server-ca ${JSON.stringify(file)} holds no certificate`,
     'use a PEM file, such as ca.crt in the state folder of the server',
@@ -60,7 +69,7 @@ export function serverOf(args: Args): Server {
  * @throws {AttestError} SERVER_UNAVAILABLE | SERVER_REFUSED | SERVER_ANSWER
  */
 export async function askServer(request: object, question: Question): Promise<Uint8Array> {
-  const { environment, token } = question;
+  const { environment } = question;
   const body = Buffer.from(JSON.stringify(request));
   if (body.length > MAX_BYTES)
     throw new EngineError(
@@ -72,42 +81,53 @@ export async function askServer(request: object, question: Question): Promise<Ui
   url.searchParams.set('environment', environment);
   // Earlier servers have no rules for files. They ignore this parameter, but would refuse a new member of the body.
   for (const type of question.unsent ?? []) url.searchParams.append('unsent', type);
-  const answer = await sent({ timeoutMs: TIMEOUT_MS, ...question, url }, body, {
-    'content-type': 'application/json',
-    accept: 'application/json',
-    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-  });
+  return exchange({ ...question, url }, 'decision', body);
+}
+
+/**
+ * Sends a POST with a body, or else a GET, and returns the body of an answer with the status 200.
+ * @param wanted the name of the answer in messages, such as `decision`
+ * @throws {AttestError} SERVER_UNAVAILABLE | SERVER_REFUSED | SERVER_ANSWER
+ */
+export async function exchange(call: Call, wanted: string, body?: Uint8Array): Promise<Uint8Array> {
+  const answer = await sent(call, wanted, body);
   if (answer.status === 200) return answer.body;
-  throw refusalOf(answer, url.host);
+  throw refusalOf(answer, call.url.host, wanted);
 }
 
 async function sent(
-  { url, ca, timeoutMs }: Server & { readonly timeoutMs: number },
-  body: Uint8Array,
-  headers: Readonly<Record<string, string>>,
+  { url, ca, token, timeoutMs = TIMEOUT_MS }: Call,
+  wanted: string,
+  body: Uint8Array | undefined,
 ): Promise<HttpAnswer> {
+  const headers = {
+    ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+    accept: 'application/json',
+    ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+  };
   // The caller named this host on the command line, so it may have a private address.
   const rules = {
-    plainHttp: false,
+    plainHttp: url.protocol === 'http:',
     privateHosts: [url.hostname.replace(/^\[|\]$/g, '').toLowerCase()],
     ...(ca === undefined ? {} : { certificates: new Map([[url.host, ca]]) }),
   };
   try {
     const bounds = { maxBytes: MAX_BYTES, timeoutMs };
-    return await send({ method: 'POST', url, headers, body, ...bounds }, rules);
+    const request = body === undefined ? { method: 'GET' as const } : { method: 'POST' as const, body };
+    return await send({ ...request, url, headers, ...bounds }, rules);
   } catch (cause) {
     if (!(cause instanceof AttestError)) throw cause;
     const isAnswer = cause.code === 'REGISTRY_CONTENT';
     throw new AttestError(
       isAnswer ? 'SERVER_ANSWER' : 'SERVER_UNAVAILABLE',
-      `the server gives no decision: ${cause.message}`,
+      `the server gives no ${wanted}: ${cause.message}`,
       { cause, hint: 'check the URL and the network; --server-ca FILE names the CA of a server of your own' },
     );
   }
 }
 
-/** The error of a server that refuses to decide. Its own words are foreign text and quoted. */
-function refusalOf({ status, body }: HttpAnswer, host: string): AttestError {
+/** The error of a server that refuses. Its own words are foreign text and quoted. */
+function refusalOf({ status, body }: HttpAnswer, host: string, wanted: string): AttestError {
   const error: unknown = at(parseStrict(body)?.value, 'error');
   const [code, message, hint] = ['code', 'message', 'hint'].map((name): string | undefined => {
     const text: unknown = at(error, name);
@@ -118,7 +138,7 @@ function refusalOf({ status, body }: HttpAnswer, host: string): AttestError {
   const what = status >= 300 && status < 400 ? ', a redirect, which is not followed' : `${named}${told}`;
   return new AttestError(
     status >= 500 ? 'SERVER_UNAVAILABLE' : 'SERVER_REFUSED',
-    `the server ${JSON.stringify(host)} gives no decision: ${status}${what}`,
+    `the server ${JSON.stringify(host)} gives no ${wanted}: ${status}${what}`,
     hint === undefined ? {} : { hint: `the server says: ${hint}` },
   );
 }

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+import { AttestError } from '../../attest/error.ts';
+import { parseStrict } from '../../attest/json.ts';
+import { isSummary } from '../../reports/summary/shape.ts';
+import type { Summary } from '../../reports/summary/summary.ts';
+import type { Args } from '../args.ts';
+import { caOf, exchange } from '../check/server/ask.ts';
+import { UsageError } from '../exit.ts';
+import { readToken } from '../inputs/tokens.ts';
+import type { Io } from '../io.ts';
+
+const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
+const TIMEOUT_MS = 30_000;
+
+/** Asks the pages of a server. Rejects with {UsageError}, or {AttestError} SERVER_* | TOKEN_UNREADABLE */
+export async function serverSummary(args: Args, io: Io): Promise<Summary> {
+  const url = addressOf(args);
+  const name = args.text('id-token');
+  if (name === undefined)
+    throw new UsageError(
+      '--server needs the id token of a job',
+      'add --id-token ENV|FILE, or leave out --server to read the ledger itself',
+    );
+  const body = await exchange(
+    { url, ...caOf(args), token: readToken(name, io), timeoutMs: TIMEOUT_MS },
+    'summary',
+  );
+  const summary = parseStrict(body)?.value;
+  if (isSummary(summary)) return summary;
+  throw new AttestError('SERVER_ANSWER', `the answer of ${JSON.stringify(url.host)} is not a summary`, {
+    hint: 'name the address of the pages (--ui-listen), which is not the port for admissions',
+  });
+}
+
+/** The token must not cross a network unencrypted, so plain HTTP is only for this machine. */
+function addressOf(args: Args): URL {
+  const text = args.text('server') ?? '';
+  const url = URL.parse(text);
+  const isSafe = url?.protocol === 'https:' || (url?.protocol === 'http:' && LOOPBACK.test(url.hostname));
+  if (url === null || !isSafe || url.username !== '' || url.password !== '' || /[?#]/.test(text))
+    throw new UsageError(
+      '--server must be an https URL, or an http URL on this machine, without user, query and fragment',
+      'use the address of the pages that countersign serve prints',
+    );
+  url.pathname = `${url.pathname.replace(/(?:\/ui)?\/*$/, '')}/v1/reports/summary`;
+  const environment = args.text('env');
+  if (environment !== undefined) url.searchParams.set('environment', environment);
+  return url;
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+// `countersign status`: the overview of the pages in a terminal. It reads the ledger itself (local.ts) or asks a server (server.ts).
+import { jsonText } from '../../pages/escape/json.ts';
+import { type Args, excluding, needing, type Verb } from '../args.ts';
+import { type ExitCode, UsageError } from '../exit.ts';
+import { LEDGER_FLAGS } from '../flags/ledger.ts';
+import { type Io, mayColour } from '../io.ts';
+import { paintFor } from '../output/text/paint.ts';
+import { localSummary } from './local.ts';
+import { serverSummary } from './server.ts';
+import { statusText } from './text.ts';
+
+export const status: Verb = {
+  name: 'status',
+  summary:
+    'Shows for each environment what runs, what waits and for whom, with denials, exceptions and health.',
+  positionals: '',
+  details: [
+    'Reads the Project and its ledger, also while the server runs. Only a server knows the health of the webhook: name its pages with --server.',
+    'Exit code: 0 the overview is complete, whatever it shows; 5 it is incomplete, or the server gave none.',
+  ].join('\n'),
+  flags: {
+    env: { value: 'NAME', help: 'only this environment (default all)' },
+    format: { value: 'text|json', help: 'json is the answer of /v1/reports/summary (default text)' },
+    server: { value: 'URL', help: 'ask the pages of countersign serve (--ui-listen) at this address' },
+    ...needing(['server'], {
+      'server-ca': { value: 'FILE', help: 'CA certificates (PEM) that prove the server' },
+      'id-token': {
+        value: 'ENV|FILE',
+        help: 'id token of the job: an environment variable by its name, or a file',
+      },
+    }),
+    ...excluding('server', LEDGER_FLAGS),
+  },
+  run,
+};
+
+async function run(args: Args, io: Io): Promise<ExitCode> {
+  const [extra] = args.positionals;
+  if (extra !== undefined)
+    throw new UsageError(
+      `unexpected argument ${JSON.stringify(extra)}`,
+      'name an environment with --env NAME',
+    );
+  const format = args.text('format') ?? 'text';
+  if (format !== 'text' && format !== 'json')
+    throw new UsageError(`--format ${JSON.stringify(format)} is not known`, 'use one of: text, json');
+  const summary = await (args.has('server') ? serverSummary : localSummary)(args, io);
+  io.out(format === 'json' ? `${jsonText(summary, 2)}\n` : statusText(summary, paintFor(mayColour(io))));
+  return summary.incomplete.length === 0 ? 0 : 5;
+}

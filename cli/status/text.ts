@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+// The overview as text. All foreign text passes through `wrap`, which escapes it.
+import { durationText, plural } from '../../pages/parts/index.ts';
+import type { EnvironmentState, OpenException, OwnerRow, Summary } from '../../reports/summary/summary.ts';
+import { approversText, needsText, renewalsText, rulesText } from '../../reports/summary/words.ts';
+import { BOLD, DIM, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
+import { wrap } from '../output/text/wrap.ts';
+
+const COLOURS = { good: GREEN, waiting: YELLOW, warning: YELLOW, failing: RED, unknown: DIM } as const;
+const [LABEL, MOST_ROWS, MOST_RUNNING] = [11, 5, 12];
+
+/** A label, and text that keeps to the column beside it. */
+type Entry = readonly [label: string, text: string, colour?: number];
+type Block = readonly [heading: string, entries: readonly Entry[]];
+
+export function statusText(summary: Summary, paint: Paint): string {
+  const { headline, attention, environments, health } = summary;
+  const blocks: readonly Block[] = [
+    [
+      headline,
+      [...attention.map(({ state, text }): Entry => [state, text, COLOURS[state]]), ...firstSteps(summary)],
+    ],
+    ...environments.map((one): Block => [one.name, environmentEntries(one, summary)]),
+    ...denialsOf(summary),
+    ...exceptionsOf(summary),
+    [
+      'Health',
+      health.checks.flatMap(({ part, state, text, next }): readonly Entry[] => [
+        [state, `${part}: ${text}`, COLOURS[state]],
+        ...(next === undefined ? [] : [['', `next: ${next}`] as const]),
+      ]),
+    ],
+  ];
+  const linesOf = ([label, text, colour = DIM]: Entry): readonly string[] =>
+    wrap(text, LABEL + 2, 2).map((line, index) =>
+      index === 0 && label !== '' ? `  ${paint(colour, label.padEnd(LABEL))}${line.slice(LABEL + 2)}` : line,
+    );
+  const textOf = ([heading, entries]: Block): string =>
+    [...wrap(heading, 0).map((line) => paint(BOLD, line)), ...entries.flatMap(linesOf)].join('\n');
+  return `${blocks.map(textOf).join('\n\n')}\n`;
+}
+
+function firstSteps({ hasDecisions, incomplete, environments }: Summary): readonly Entry[] {
+  if (hasDecisions || incomplete.length > 0) return [];
+  const record: Entry = ['record', 'countersign check . --record record.json'];
+  if (environments.length > 0) return [record];
+  return [
+    ['set up', 'countersign init'],
+    record,
+    ['elsewhere', 'countersign status --project FILE, or --state DIR'],
+    ['example', 'countersign demo'],
+  ];
+}
+
+/** The first few of a list, and how many are left. */
+const someOf = <Item>(items: readonly Item[], entry: (item: Item) => Entry): readonly Entry[] => [
+  ...items.slice(0, MOST_ROWS).map(entry),
+  ...(items.length > MOST_ROWS
+    ? [['', `… and ${items.length - MOST_ROWS} more; --format json lists all`] as const]
+    : []),
+];
+
+const between = (earlier: string, later: string): string =>
+  durationText(Date.parse(later) - Date.parse(earlier));
+
+function environmentEntries(
+  { changes, drift, denied }: EnvironmentState,
+  { time, incomplete }: Summary,
+): readonly Entry[] {
+  const none = (text: string): string => (changes === undefined || incomplete.length > 0 ? 'unknown' : text);
+  const { lastApproved: last, running = [], waiting = [] } = changes ?? {};
+  const names = running.slice(0, MOST_RUNNING).map(({ name }) => name);
+  const more = running.length > names.length ? ` and ${running.length - names.length} more` : '';
+  const waits = someOf(waiting, (change) => [
+    'waits',
+    `${change.name} has waited ${between(change.since, time)} for ${needsText(change)}`,
+    YELLOW,
+  ]);
+  return [
+    [
+      'approved',
+      last === undefined
+        ? none('nothing yet')
+        : `${last.name}, by ${approversText(last) || 'the rules'}, ${between(last.time, time)} ago`,
+    ],
+    ...(waits.length > 0 ? waits : [['waits', none('nothing')] as const]),
+    ['runs', `${names.join(', ')}${more}` || none('no checked change is known to run')],
+    ['denied', denied === 0 ? none('nothing in 7 days') : `${denied} in 7 days`],
+    ...(drift === undefined ? [] : [['cluster', drift.text] as const]),
+  ];
+}
+
+function denialsOf({ hasDecisions, trend, organisation }: Summary): readonly Block[] {
+  if (!hasDecisions) return [];
+  const { unit, periods, finding, text } = trend;
+  const denying = (rows: readonly OwnerRow[]) =>
+    rows.filter(({ name, denied }) => name !== undefined && denied > 0);
+  const [label, owners] =
+    denying(organisation.projects).length > 0
+      ? (['project', organisation.projects] as const)
+      : (['team', organisation.teams] as const);
+  const most = someOf(denying(owners), ({ name, denied, rule }) => [
+    label,
+    `${name}: ${plural(denied, 'denial')}${rule === undefined ? '' : `, ${rule.denied} by ${rule.id}`}`,
+  ]);
+  const series = (column: 'denied' | 'waived'): Entry => [
+    column,
+    periods.map((one) => one[column]).join(' '),
+  ];
+  return [
+    [
+      finding,
+      [
+        ['trend', text],
+        [`by ${unit}`, `from ${periods[0]?.from} to today`],
+        series('denied'),
+        series('waived'),
+      ],
+    ],
+    ...(most.length === 0 ? [] : [[`Most denials since ${organisation.from}`, most] as const]),
+  ];
+}
+
+function exceptionsOf({ exceptions, time }: Summary): readonly Block[] {
+  const entry = (exception: OpenException): Entry => {
+    const { kind, covers, environments, since, until, renewals } = exception;
+    const facts = [
+      ...(since === undefined ? [] : [`open for ${between(since, time)}`]),
+      ...(renewals === 0 ? [] : [`renewed ${renewalsText(renewals)}`]),
+      `ends in ${between(time, until)}`,
+    ];
+    const place = [covers, environments.join(', ')].filter((part) => part !== '').join('; in ');
+    return [
+      kind === 'break-glass' ? 'emergency' : kind,
+      `${rulesText(exception)} (${place}): ${facts.join(', ')}`,
+    ];
+  };
+  return exceptions.length === 0
+    ? []
+    : [[plural(exceptions.length, 'open exception'), someOf(exceptions, entry)]];
+}
