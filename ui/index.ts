@@ -5,3 +5,4 @@
 export { CALLBACK_PATH, hasLogin } from './access/index.ts';
 export { type Exposure, exposureOf, type PortSettings } from './server/exposure.ts';
 export { type RunningUi, startUi, type UiSettings } from './server/start.ts';
+export { readSummary } from './status.ts';

@@ -7,6 +7,7 @@ import { decisionsSection } from './decisions/index.ts';
 import { deploymentsSection } from './deployments/index.ts';
 import { liveSection } from './live/index.ts';
 import { policiesSection } from './policies/index.ts';
+import { overviewSection } from './overview/index.ts';
 import type { Section, Site } from './site/index.ts';
 
 // biome-ignore format: one row for each section
@@ -17,6 +18,7 @@ const SECTIONS: readonly ((site: Site) => Section)[] = [
   decisionsSection,
   complianceSection,
   policiesSection,
+  overviewSection,
 ];
 
 export const sectionsOf = (site: Site): readonly Section[] => SECTIONS.map((open) => open(site));

@@ -13,6 +13,7 @@ import { tableCsv } from '../../pages/parts/index.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import { openUpdates, type Reply, type Section, type Sources, type Visitor } from '../../ui/site/index.ts';
+import { type OpenSite, openSite } from '../../ui/open.ts';
 import { newSigner } from '../attest/fixture.ts';
 import { hex, statementWith } from '../engine/record/fixture.ts';
 
@@ -137,6 +138,14 @@ export async function testSources({
       rmSync(folder, { recursive: true, force: true });
     },
   };
+}
+
+/** A site that has read its whole ledger. `close` also removes its folder. */
+export async function testSite(given: Given = {}): Promise<OpenSite> {
+  const sources = await testSources(given);
+  const site = await openSite(sources);
+  await site.records.catchUp();
+  return { ...site, close: () => site.close().then(sources.close) };
 }
 
 /** An administrator who came by the one-time address, unless `changes` say otherwise. */
