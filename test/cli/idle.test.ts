@@ -326,6 +326,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'records tiles': 'state project ledger',
   'records archive': 'to all state project ledger',
   'records retain': 'dry-run today adopt-archive state project ledger',
+  status: 'env format server state project ledger',
   rollout: 'days env team-label without format all fail-on state project ledger',
   completion: '',
   init: 'ci accept-existing accept-new env',

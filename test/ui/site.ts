@@ -12,8 +12,8 @@ import { html } from '../../pages/html.ts';
 import { tableCsv } from '../../pages/parts/index.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
-import { openUpdates, type Reply, type Section, type Sources, type Visitor } from '../../ui/site/index.ts';
 import { type OpenSite, openSite } from '../../ui/open.ts';
+import { openUpdates, type Reply, type Section, type Sources, type Visitor } from '../../ui/site/index.ts';
 import { newSigner } from '../attest/fixture.ts';
 import { hex, statementWith } from '../engine/record/fixture.ts';
 
