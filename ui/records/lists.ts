@@ -68,7 +68,7 @@ export function select(
   [first, last] = [Math.max(first, (after ?? -1) + 1), Math.min(last, before - 1)];
   const conditions = conditionsOf(filter, groups);
   let entries: readonly number[] = [];
-  for (const { from, order, condition } of pathsOf(filter, groups)) {
+  for (const { from, order, condition } of pathsOf(file, filter, groups)) {
     const [where, ...values] = whereOf([condition, [`${order} BETWEEN ? AND ?`, first, last], ...conditions]);
     const found = file
       .sql(`SELECT entry FROM ${from} WHERE ${where} ORDER BY ${order} ${direction} LIMIT ?`)

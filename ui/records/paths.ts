@@ -2,6 +2,7 @@
 // Chooses the indexes that a list walks. SQLite has no statistics for a file that grows all the time, and would often choose badly.
 import { NO_OWNER, type RecordFilter } from '../site/index.ts';
 import { type Condition, whereOf } from './conditions.ts';
+import type { IndexFile } from './file.ts';
 import { type Groups, membersOf } from './owners.ts';
 
 /** One way to candidates: the tables to read, the column that orders them, and the condition that uses their index. */
@@ -26,72 +27,103 @@ const along = (index: string, values: Readonly<Record<string, string | null>>): 
 
 const byColumn = (column: string, value: string): Path => along(column, { [column]: value });
 
+/** SQLite uses a partial index only if its condition is written out. */
+const byLatest = (outcome: string): Path => ({
+  ...along('latest', {}),
+  condition: ['is_latest = 1 AND outcome = ?', outcome],
+});
+
 const byTag = (name: string, value: string): Path => ({
   from: 'tag CROSS JOIN record ON entry = tagged',
   order: 'tagged',
   condition: ['name = ? AND value = ?', name, value],
 });
 
-/** The paths that together reach every record of a filter. The most selective filter decides. */
-export function pathsOf(filter: RecordFilter, groups: Groups): readonly Path[] {
-  const { scope, set, object, rule, group, verdict, kind, phase, isLatestCheck } = filter;
-  const firstOf = (
-    ...names: readonly (
-      | 'id'
-      | 'digest'
-      | 'previous'
-      | 'approval'
-      | 'project'
-      | 'application'
-      | 'team'
-      | 'requester'
-    )[]
-  ) =>
-    names
-      .flatMap((name) =>
-        filter[name] === undefined || filter[name] === NO_OWNER ? [] : [byColumn(name, filter[name])],
-      )
-      .slice(0, 1);
-  /** One path for each environment of the scope, or the path `whole` if the scope is everything. */
-  const inScope = (whole: Path, each: (environment: string) => readonly Path[]): readonly Path[] =>
-    scope === 'all' ? [whole] : scope.flatMap(each);
+/** Filters whose column has an index of its own, the most selective first. */
+const EXACT = ['id', 'digest', 'previous', 'approval'] as const;
+const OWNERS = ['project', 'application', 'team', 'requester'] as const;
+
+/** A choice with fewer candidates than this is good enough. */
+const FEW = 1_000;
+
+/** The paths that together reach every record of a filter. The first choice with few candidates wins, or else the first of all. */
+export function pathsOf({ sql }: IndexFile, filter: RecordFilter, groups: Groups): readonly Path[] {
+  const exact = exactPaths(filter);
+  if (exact !== undefined) return exact;
+  const choices = choicesOf(filter, groups).filter((paths) => paths !== undefined);
+  const sizeOf = ({ from, order, condition }: Path): number => {
+    const [where, ...values] = whereOf([condition]);
+    const table = order === 'tagged' ? 'tag' : from;
+    return Number(
+      sql(`SELECT count(*) AS size FROM (SELECT 1 FROM ${table} WHERE ${where} LIMIT ${FEW})`).get(
+        ...values,
+      )?.['size'],
+    );
+  };
+  const isSmall = (paths: readonly Path[]): boolean =>
+    paths.reduce((size, path) => (size < FEW ? size + sizeOf(path) : size), 0) < FEW;
+  return (
+    (choices.length > 1 ? choices.find(isSmall) : undefined) ??
+    choices[0] ??
+    inScope(filter, { from: 'record', order: 'entry' }, (environment) => [
+      byColumn('environment', environment),
+    ])
+  );
+}
+
+/** One path for each environment of the scope, or the path `whole` if the scope is everything. */
+const inScope = (
+  { scope }: RecordFilter,
+  whole: Path,
+  each: (environment: string) => readonly Path[],
+): readonly Path[] => (scope === 'all' ? [whole] : scope.flatMap(each));
+
+/** The paths for a filter that names one record, set, object or exception. */
+function exactPaths(filter: RecordFilter): readonly Path[] | undefined {
+  const { set, object, exception, phase } = filter;
   /** These indexes go on with environment and phase, and are in the order of the ledger only if both are given. */
   const narrowed = (column: string, value: string): readonly Path[] =>
-    inScope(byColumn(column, value), (environment) => [
+    inScope(filter, byColumn(column, value), (environment) => [
       along(column, { [column]: value, environment, ...(phase === undefined ? {} : { phase }) }),
     ]);
-  const byOutcome = (outcome: string): readonly Path[] =>
-    // Most records are allows, so a phase selects better.
-    inScope(
-      outcome === 'allow' && phase !== undefined ? byColumn('phase', phase) : byColumn('outcome', outcome),
-      (environment) =>
-        (phase === undefined ? PHASES : [phase]).map((one) =>
-          along('outcome_in', { outcome, environment, phase: one }),
-        ),
-    );
-
-  const exact = firstOf('id', 'digest', 'previous', 'approval');
-  if (exact.length > 0) return exact;
+  for (const name of EXACT) if (filter[name] !== undefined) return [byColumn(name, filter[name])];
   if (set !== undefined) return [...narrowed('set_digest', set), byTag('set', set)];
-  if (filter.exception !== undefined) return [byTag('exception', filter.exception)];
-  if (object !== undefined) return narrowed('object', object);
-  const owned = firstOf('project', 'application', 'team', 'requester');
-  if (owned.length > 0) return owned;
-  if (isLatestCheck)
-    return (verdict === undefined ? OUTCOMES : [verdict]).map((outcome) => along('latest', { outcome }));
-  if (verdict === 'error' || verdict === 'pending') return byOutcome(verdict);
-  if (group !== undefined && group !== NO_OWNER)
-    return [
-      byColumn('repository_group', group),
-      ...membersOf(groups, group).map((one) => byColumn('requester', one)),
-    ];
-  if (rule !== undefined) return [byTag('rule', rule)];
-  if (verdict !== undefined) return byOutcome(verdict);
-  if (phase !== undefined)
-    return inScope(byColumn('phase', phase), (environment) => [along('phase_in', { phase, environment })]);
-  if (kind !== undefined && kind !== 'decision')
-    return inScope(byColumn('kind', kind), (environment) => [
-      along('kind_in', { kind, environment, phase: null }),
-    ]);
-  return inScope({ from: 'record', order: 'entry' }, (environment) => [byColumn('environment', environment)]);
+  if (exception !== undefined) return [byTag('exception', exception)];
+  return object === undefined ? undefined : narrowed('object', object);
+}
+
+/** For each member of a filter, the paths to its records. Members that usually select more come first. */
+function choicesOf(filter: RecordFilter, groups: Groups): readonly (readonly Path[] | undefined)[] {
+  const { rule, group, verdict, kind, phase, isLatestCheck } = filter;
+  const when = (value: string | undefined, paths: (given: string) => readonly Path[]) =>
+    value === undefined || value === NO_OWNER ? undefined : paths(value);
+  const byOutcome = when(verdict, (outcome) =>
+    inScope(filter, byColumn('outcome', outcome), (environment) =>
+      (phase === undefined ? PHASES : [phase]).map((one) =>
+        along('outcome_in', { outcome, environment, phase: one }),
+      ),
+    ),
+  );
+  const isRare = verdict !== 'allow';
+  return [
+    ...OWNERS.map((name) => when(filter[name], (value) => [byColumn(name, value)])),
+    when(group, (name) => [
+      byColumn('repository_group', name),
+      ...membersOf(groups, name).map((one) => byColumn('requester', one)),
+    ]),
+    isRare ? byOutcome : undefined,
+    when(rule, (id) => [byTag('rule', id)]),
+    when(kind === 'decision' ? undefined : kind, (one) =>
+      inScope(filter, byColumn('kind', one), (environment) => [
+        along('kind_in', { kind: one, environment, phase: null }),
+      ]),
+    ),
+    isLatestCheck && (verdict === undefined ? OUTCOMES : [verdict]).map(byLatest),
+    isRare || filter.scope === 'all' ? undefined : byOutcome,
+    when(phase, (one) =>
+      inScope(filter, byColumn('phase', one), (environment) => [
+        along('phase_in', { phase: one, environment }),
+      ]),
+    ),
+  ];
 }
