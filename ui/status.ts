@@ -16,7 +16,7 @@ export async function readSummary(
 ): Promise<Summary> {
   // The summary names every failure that the site would log.
   const site = await openSite({ ...sources, log: () => undefined, updates: openUpdates() });
-  const summaries = openSummaries(site);
+
   try {
     await site.records.catchUp();
     const known = environmentsOf(site, 'all');
@@ -27,13 +27,12 @@ export async function readSummary(
             ? 'neither a Project nor a record names an environment'
             : `use one of: ${known.join(', ')}`,
       });
-    return await summaries.summary({
+    return await openSummaries(site).summary({
       scope: narrowed('all', environment),
       isAdministrator: true,
       now: site.host.now(),
     });
   } finally {
-    summaries.close();
     await site.close();
   }
 }

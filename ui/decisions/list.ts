@@ -78,6 +78,7 @@ function filterOf({ query, visitor }: Visit): RecordFilter {
       'phase',
       PHASES.map(([value]) => value),
     ),
+    withoutAudits: choiceIn(query, 'audits', ['no']) && true,
     rule: text('rule'),
     project: text('project'),
     team: text('team'),
@@ -93,7 +94,10 @@ export async function listPage(site: Site, visit: Visit): Promise<Reply> {
   const { query, wantsCsv } = visit;
   const filter = filterOf(visit);
   const asked: Asked = Object.fromEntries(
-    ['environment', 'verdict', 'phase', ...Object.keys(TEXTS)].map((name) => [name, textIn(query, name)]),
+    ['environment', 'verdict', 'phase', 'audits', ...Object.keys(TEXTS)].map((name) => [
+      name,
+      textIn(query, name),
+    ]),
   );
   const before = numberIn(query, 'before');
   const limit = numberIn(query, 'limit', { least: 1, most: wantsCsv ? MOST_ROWS : 500 });

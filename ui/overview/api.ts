@@ -12,7 +12,7 @@ import { ownersTable, rulesTable } from './tables/organisation.ts';
 import { environmentsTable, healthTable, trendTable } from './tables/overview.ts';
 
 export async function summaryReply(site: Site, summaries: Summaries, visit: Visit): Promise<Reply> {
-  const request = requestOf(site, visit);
+  const request = requestOf(site, visit, false);
   const name = choiceIn(visit.query, 'table', TABLES);
   if (name === undefined && !visit.wantsCsv)
     return { kind: 'json', value: await summaries.summary(request, request.count) };

@@ -28,7 +28,7 @@ export interface OverviewRequest extends Question, Frame {
 }
 
 /** @throws {UiError} UI_REQUEST, or UI_NOT_FOUND for an environment that is unknown or outside the visitor's scope */
-export function requestOf(site: Site, { visitor, query }: Visit): OverviewRequest {
+export function requestOf(site: Site, { visitor, query }: Visit, isHurried = true): OverviewRequest {
   const environment = textIn(query, 'environment');
   if (environment !== undefined && !environmentsOf(site, visitor.scope).includes(environment))
     throw notFound(`the environment ${JSON.stringify(environment)}`);
@@ -39,6 +39,7 @@ export function requestOf(site: Site, { visitor, query }: Visit): OverviewReques
     isAdministrator,
     person,
     now,
+    isHurried,
     environment,
     count,
     days: lastDays(now, count ?? DEFAULT_DAYS),

@@ -23,6 +23,5 @@ export function overviewSection(site: Site): Section {
       handle: (visit) => answer(site, summaries, visit),
     })),
     style: STYLE,
-    close: async () => summaries.close(),
   };
 }

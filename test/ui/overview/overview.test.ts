@@ -225,6 +225,17 @@ describe('the overview page', () => {
     expect(bodyOf(reply)).toContain('<li class="pen"><b>carol</b>');
   });
 
+  it('does not wait for the changes of a large ledger, says so, and announces them', async () => {
+    const slow = Promise.withResolvers<readonly Change[]>();
+    const records = { ...site.records, progress: () => ({ done: 100_000, total: 100_000 }) };
+    const own = overviewSection({ ...site, records, changes: { ...changes, running: () => slow.promise } });
+    expect(wordsOf(await visit(own, '/ui'))).toMatch(/still being read.*Runs now Unknown/);
+    const announced = new Promise((resolve) => site.updates.listen(resolve));
+    slow.resolve([change('shop 1.0', {})]);
+    await announced;
+    expect(wordsOf(await visit(own, '/ui'))).toContain('Runs now shop 1.0');
+  });
+
   it('sends an approver to the approval, and others to the change', async () => {
     const last = async (name: string) =>
       (

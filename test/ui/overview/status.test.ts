@@ -26,7 +26,33 @@ const status = (...flags: readonly string[]) =>
 
 describe('countersign status', () => {
   it('prints the overview, and says that the health of the webhook is unknown', async () => {
-    expect(await status(...PROJECT)).toEqual({ exit: 0, err: '', out: 'GOLDEN' });
+    expect(await status(...PROJECT)).toEqual({
+      exit: 0,
+      err: '',
+      out: `Nothing in the records needs attention
+
+staging
+  approved   nothing yet
+  waits      nothing
+  runs       no checked change is known to run
+  denied     1 in 7 days
+
+1 denial in 7 days
+  trend      Of 1 decision, 0 used a waiver.
+  by day     from 2026-12-11 to today
+  denied     0 0 0 0 0 1 0
+  waived     0 0 0 0 0 0 0
+
+Most denials since 2026-11-18
+  project    web\\u001b[2J\\n::error::x: 1 denial, 1 by images.digest
+
+Health
+  unknown    Webhook: Its health and its certificates are unknown without a
+               server.
+             next: run countersign status --server URL, or countersign doctor
+  good       Ledger: It has 1 record and can be read.
+`,
+    });
   });
 
   it('says how to begin where nothing is recorded', async () => {
@@ -40,7 +66,7 @@ describe('countersign status', () => {
 
   it.each([
     [['--state', join(folder, 'misspelt')], 5, 'there is no ledger in'],
-    [[...PROJECT, '--env', 'live'], 3, 'there is no environment "live"'],
+    [[...PROJECT, '--env', 'live'], 2, 'there is no environment "live"'],
     [['--format', 'csv'], 2, '--format "csv" is not known'],
     [['--server', 'http://pages.invalid', '--id-token', 'TOKEN'], 2, 'must be an https URL'],
     [['--server', 'https://pages.invalid'], 2, 'needs the id token'],

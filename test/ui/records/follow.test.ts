@@ -157,11 +157,11 @@ describe('old records', () => {
   const OLD: readonly Decided[] = [
     { environment: 'testing', application: 'gone', daysAgo: 90, failed: ['a'] },
     { environment: 'production', application: 'kept', daysAgo: 90 },
-    { environment: 'testing', application: 'new' },
   ];
   const DAY = 86_400_000;
 
   async function closed(sources: Sources) {
+    await record(sources.place.state, [{ environment: 'testing', application: 'new' }]);
     const keeping = await openKeeping(sources.place.state);
     closing.push(keeping);
     await closeParts(keeping, { now: NOW, afterMs: 30 * DAY, termsOf });

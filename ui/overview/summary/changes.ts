@@ -10,59 +10,70 @@ import type {
 import { member } from '../../records/index.ts';
 import type { Change, Site } from '../../site/index.ts';
 
-/** A reading that takes longer than this is replaced by the previous one, if that one is recent enough. */
-const PATIENCE_MS = 50;
+/** How long a page waits for the changes of a large ledger. Those of a smaller one are read fast enough. */
+const PATIENCE_MS = 30;
+const SMALL_LEDGER = 5_000;
+/** After this time, the page says how old an earlier reading is. */
 const RECENT_MS = 60_000;
 const MOST_ENVIRONMENTS = 500;
 
+/** Without `changes`, the first reading is still running. `readAt` is the time of a reading that is no longer recent. */
+export interface Reading {
+  readonly changes?: EnvironmentChanges;
+  readonly readAt?: number;
+}
+
 export interface ChangesReader {
-  /** Rejects with {AttestError} LEDGER_* */
-  read(environment: string): Promise<EnvironmentChanges>;
-  close(): void;
+  /**
+   * Rejects with {AttestError} LEDGER_*
+   * @param isHurried whether the previous reading will do if a new one takes long
+   */
+  read(environment: string, isHurried: boolean): Promise<Reading>;
 }
 
 interface Slot {
-  last?: { readonly changes: EnvironmentChanges; readonly at: number } | undefined;
-  reading?: Promise<EnvironmentChanges> | undefined;
+  last?: Required<Reading> | undefined;
+  running?: Promise<EnvironmentChanges> | undefined;
+  /** Whether a page went out without the running reading, and whether that page said so. */
+  missed?: 'silently' | 'openly' | undefined;
 }
 
 /** In a busy environment every admission outdates the changes, and reading those of many applications again would slow each page. */
 export function openChangesReader(site: Site): ChangesReader {
   const slots = new Map<string, Slot>();
-  const close = site.updates.listen((subject) => {
-    if (subject === 'statements' || subject === 'project') slots.clear();
-  });
+  const now = (): number => site.host.now().getTime();
 
   async function refresh(slot: Slot, environment: string): Promise<EnvironmentChanges> {
-    const at = site.host.now().getTime();
+    const before = JSON.stringify(slot.last?.changes);
+    let last: Slot['last'];
     try {
-      slot.last = { changes: await changesIn(site, environment), at };
-      return slot.last.changes;
-    } catch (error) {
-      slot.last = undefined;
-      throw error;
+      last = { changes: await changesIn(site, environment), readAt: now() };
+      return last.changes;
     } finally {
-      slot.reading = undefined;
+      const isNews =
+        slot.missed === 'openly' || (slot.missed === 'silently' && JSON.stringify(last?.changes) !== before);
+      [slot.last, slot.running, slot.missed] = [last, undefined, undefined];
+      // Live pages then load again.
+      if (isNews) site.updates.announce('records');
     }
   }
 
-  async function read(environment: string): Promise<EnvironmentChanges> {
+  async function read(environment: string, isHurried: boolean): Promise<Reading> {
+    if (!isHurried || site.records.progress().total < SMALL_LEDGER)
+      return { changes: await changesIn(site, environment) };
     if (slots.size > MOST_ENVIRONMENTS) slots.clear();
     const slot = slots.get(environment) ?? {};
     slots.set(environment, slot);
+    slot.running ??= refresh(slot, environment);
+    const changes = await Promise.race([slot.running, sleep(PATIENCE_MS, undefined, { ref: false })]);
+    if (changes !== undefined) return { changes };
     const { last } = slot;
-    slot.reading ??= refresh(slot, environment);
-    const { reading } = slot;
-    if (last === undefined || site.host.now().getTime() - last.at > RECENT_MS) return reading;
-    const fresh = await Promise.race([reading, sleep(PATIENCE_MS, undefined, { ref: false })]);
-    if (fresh !== undefined) return fresh;
-    // Live pages load again when the late reading differs, or fails.
-    const announce = (): void => site.updates.announce('records');
-    reading.then((late) => JSON.stringify(late) === JSON.stringify(last.changes) || announce(), announce);
-    return last.changes;
+    const isRecent = last !== undefined && now() - last.readAt <= RECENT_MS;
+    slot.missed = isRecent ? (slot.missed ?? 'silently') : 'openly';
+    return isRecent ? { changes: last.changes } : (last ?? {});
   }
 
-  return { read, close };
+  return { read };
 }
 
 async function changesIn({ changes }: Site, environment: string): Promise<EnvironmentChanges> {

@@ -21,7 +21,7 @@ const worstOf = (checks: readonly HealthCheck[]): HealthState =>
 export const NOT_ASKED: HealthCheck = {
   part: 'Webhook',
   state: 'unknown',
-  text: 'The health of the webhook and its certificates is unknown, because no server was asked.',
+  text: 'Its health and its certificates are unknown without a server.',
   next: 'run countersign status --server URL, or countersign doctor',
 };
 
@@ -59,7 +59,7 @@ function ofIndex({ records, server }: Site): readonly HealthCheck[] {
       },
     ];
   if (server !== undefined || total === 0) return [];
-  return [{ part, state: 'good', text: `The ledger has ${plural(total, 'record')} and can be read.` }];
+  return [{ part, state: 'good', text: `It has ${plural(total, 'record')} and can be read.` }];
 }
 
 /** The server's own checks are about now. The ledger also knows when changes could pass unjudged in the last seven days. */

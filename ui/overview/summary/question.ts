@@ -10,6 +10,8 @@ export interface Question {
   /** The visitor's name among the Project's people. */
   readonly person?: string | undefined;
   readonly now: Date;
+  /** A page cannot wait for the changes of a large ledger. It says so, and loads again. */
+  readonly isHurried?: boolean;
 }
 
 /** Whole days in UTC, both included. */

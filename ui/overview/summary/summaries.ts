@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assembles the overview for one visitor. A part that cannot be read is named in `incomplete`, and the other parts are still shown.
+import { durationText } from '../../../pages/parts/index.ts';
 import { messageOf } from '../../../project/cause.ts';
 import type { Dimension, EnvironmentState, Overview, Summary } from '../../../reports/summary/summary.ts';
 import { driftOf } from '../../cluster/index.ts';
@@ -21,7 +22,6 @@ export interface Summaries {
   overview(question: Question): Promise<Overview>;
   /** The overview with the tables by owner and rule. */
   summary(question: Question, days?: number): Promise<Summary>;
-  close(): void;
 }
 
 export function openSummaries(site: Site): Summaries {
@@ -36,13 +36,16 @@ export function openSummaries(site: Site): Summaries {
       void troubles.add(isAdministrator ? `${text}: ${why}` : `${text}.`);
     const noting = (text: string) => (error: unknown) => note(text, messageOf(error));
     const denials = records.count(filterOf(scope, lastDays(now, 7)), ['environment']);
+    let oldest = Infinity;
     const stateOf = async (name: string): Promise<EnvironmentState> => {
-      const [changes, drift] = await Promise.all([
-        reader.read(name).catch(noting(`The changes of ${name} cannot be read`)),
+      const [reading, drift] = await Promise.all([
+        reader.read(name, question.isHurried === true).catch(noting(`The changes of ${name} cannot be read`)),
         driftIn(site, name),
       ]);
+      if (reading !== undefined && reading.changes === undefined) troubles.add(STILL_READING);
+      if (reading?.readAt !== undefined) oldest = Math.min(oldest, reading.readAt);
       const denied = denials.find(({ keys }) => keys.environment === name)?.denied ?? 0;
-      return { name, denied, ...member('changes', changes), ...member('drift', drift) };
+      return { name, denied, ...member('changes', reading?.changes), ...member('drift', drift) };
     };
     const [environments, excepted, unsigned = [], health] = await Promise.all([
       Promise.all(environmentsOf(site, scope).map(stateOf)),
@@ -50,6 +53,10 @@ export function openSummaries(site: Site): Summaries {
       unsignedIn(site, question).catch(noting(STATEMENTS)),
       healthOf(site, question),
     ]);
+    if (oldest < Infinity)
+      troubles.add(
+        `The changes are being read again, and are shown as they were ${durationText(now.getTime() - oldest)} ago.`,
+      );
     const [trouble] = excepted?.troubles ?? [];
     if (trouble !== undefined) note(STATEMENTS, trouble);
     const facts = {
@@ -76,9 +83,11 @@ export function openSummaries(site: Site): Summaries {
     return { ...whole, organisation: { ...days, ...tables } };
   }
 
-  return { overview, summary, close: reader.close };
+  return { overview, summary };
 }
 
+const STILL_READING =
+  'The changes of the environments are still being read. Load the page again in a moment.';
 const STATEMENTS = 'Some signed statements cannot be read, so approvals and exceptions may be missing';
 
 /** On a busy server the index is always a moment behind. Only a longer lag is worth a word. */
