@@ -74,6 +74,7 @@ const serverWith = (health: ServerLink['health']): ServerLink => ({
   approvedSet: async () => undefined,
   recordKeys: async () => [],
   reread: async () => undefined,
+  signReport: () => Promise.reject(new Error('not used')),
 });
 const HEALTHY = { server: serverWith(async () => [GOOD]) };
 
