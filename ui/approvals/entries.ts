@@ -45,16 +45,24 @@ export async function entriesOf(site: Site, scope: Scope): Promise<Entries> {
     .map(({ name }) => name)
     .filter((name) => sees(scope, name));
   const all = await Promise.all(names.map((name) => requestsIn(site, name)));
-  const { done, total, trouble } = site.records.progress();
-  // The index is always a moment behind a busy ledger.
-  const behind = total - done > 1_000 ? ['the ledger is still being read'] : [];
-  const unread = trouble === undefined ? behind : [`the ledger could not be read completely: ${trouble}`];
+  const unread = await unreadOf(site);
   return {
     changes: await site.changes.waiting(scope),
     requests: all.flatMap(({ requests }) => requests.filter(({ state }) => state === 'waiting')),
     answers: all.flatMap(({ gathered, requests }) => answersIn(gathered, requests, site.host.now())),
     troubles: [...new Set([...unread, ...all.flatMap(({ gathered }) => gathered.standing.unverified)])],
   };
+}
+
+/** A request waits for the index if that is at most this many records behind, as it often is with a busy ledger. */
+const FEW = 1_000;
+
+/** Why changes may be missing. The cause of a failure concerns all environments, so it is not named here. */
+async function unreadOf({ records }: Site): Promise<readonly string[]> {
+  const { done, total } = records.progress();
+  if (total - done > FEW) return ['the ledger is still being read'];
+  if (total > done) await records.catchUp();
+  return records.progress().trouble === undefined ? [] : ['the ledger could not be read completely'];
 }
 
 const idOf = (...parts: readonly string[]): string =>

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the signed files of the Project's folder and of its record sources.
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { AttestError } from '../../attest/error.ts';
 import { EngineError } from '../../engine/index.ts';
-import type { StatementFile } from '../../engine/people/index.ts';
+import type { FileProof, StatementFile } from '../../engine/people/index.ts';
 import { itemName, itemOf } from '../../project/changes/items.ts';
 import { claimOf } from '../../project/changes/statement.ts';
 import { openStore } from '../../project/changes/stores/index.ts';
-import { provedFile, statementsFolder } from '../../project/people/standing.ts';
-import { statementFiles } from '../../project/people/statements.ts';
+import { loginIssuer, provedFile, statementsFolder } from '../../project/people/standing.ts';
+import { fileState, statementFiles } from '../../project/people/statements.ts';
 import type { Found } from '../../project/project.ts';
 import type { Sources } from '../site/index.ts';
 import { accessOf, storesOf } from './stores.ts';
@@ -56,12 +58,29 @@ export const publishedFile = (bytes: Uint8Array): StatementFile => ({
   isOwn: false,
 });
 
-/** The files of the Project's folder and the published ones, with the proofs of their logins. */
-export async function allFiles(found: Found, published: Files, now: Date): Promise<Files> {
-  const folder = statementsFolder(found);
-  const { files, troubles } = await attempt(() => {
-    const all = [...published.files, ...(folder === undefined ? [] : statementFiles(folder, true))];
-    return Promise.all(all.map((file) => provedFile(file, found.project, now)));
-  }, 'the signed statements');
-  return { files, troubles: [...published.troubles, ...troubles] };
+/** Reads the files of the Project's folder, adds the published ones, and proves their logins. */
+type FileReader = (found: Found, published: Files, now: Date) => Promise<Files>;
+
+/** A login that has verified stays valid while the Project and the issuer's keys are the same, so only new files are verified. */
+export function openFileReader(): FileReader {
+  let last = { basis: '', proofs: new Map<string, FileProof>() };
+  return async (found, published, now) => {
+    const { project } = found;
+    const [folder, keys] = [statementsFolder(found), loginIssuer(project)?.jwks.file];
+    const { files, troubles } = await attempt(async () => {
+      const all = [...published.files, ...(folder === undefined ? [] : statementFiles(folder, true))];
+      const basis = `${project.digest} ${keys !== undefined && existsSync(keys) && fileState(keys)}`;
+      const [known, proofs] = [basis === last.basis ? last.proofs : undefined, new Map<string, FileProof>()];
+      const proved: StatementFile[] = [];
+      for (const file of all) {
+        const digest = hash('sha256', file.bytes);
+        const proof = known?.get(digest) ?? (await provedFile(file, project, now)).proof;
+        if (proof?.ok) proofs.set(digest, proof);
+        proved.push(proof === undefined ? file : { ...file, proof });
+      }
+      last = { basis, proofs };
+      return proved;
+    }, 'the signed statements');
+    return { files, troubles: [...published.troubles, ...troubles] };
+  };
 }

@@ -8,4 +8,4 @@ export { approvalLines, waitsFor } from './lines.ts';
 export { openPeople } from './people.ts';
 export { forgeText, recordedApprovals } from './state.ts';
 export { accessOf, type SourceStore, storesOf } from './stores.ts';
-export { type WaiverRequest, waiverRequests } from './waivers.ts';
+export { type WaiverRequest, waiverRequests, waiversWaitingFor } from './waivers.ts';

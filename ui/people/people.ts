@@ -8,7 +8,7 @@ import type { Found } from '../../project/project.ts';
 import { failureEvent } from '../../webhook/log.ts';
 import { stateOf } from '../../webhook/policies/unchanged.ts';
 import type { People, Sources } from '../site/index.ts';
-import { allFiles, type Files, publishedFiles } from './files.ts';
+import { type Files, openFileReader, publishedFiles } from './files.ts';
 import { openOrigins } from './origin.ts';
 import { approvalState, recordedApprovals } from './state.ts';
 
@@ -38,7 +38,7 @@ const POLL_MS = 2 * 60_000;
 
 export function openPeople(sources: Sources): People {
   const { host, updates } = sources;
-  const originOf = openOrigins(sources.place.state);
+  const [originOf, allFiles] = [openOrigins(sources.place.state), openFileReader()];
   let last: Reading | undefined;
   let looking: Promise<Reading | undefined> = Promise.resolve(undefined);
   let lookAgainAt = 0;

@@ -11,6 +11,7 @@ import {
   type Waiver,
 } from '../../engine/people/index.ts';
 import { trustOf } from '../../project/people/standing.ts';
+import type { Site, Visitor } from '../site/index.ts';
 
 /** A signed request for a waiver. `notBefore` and `expires` are the requested times. */
 export type WaiverRequest = Predicates['waiver'] & {
@@ -53,4 +54,17 @@ export function waiverRequests(
       return { ...about, state: waiver === undefined || isOver(waiver) ? 'waiting' : 'approved' };
     })
     .sort((a, b) => Date.parse(a.notBefore) - Date.parse(b.notBefore) || (a.id < b.id ? -1 : 1));
+}
+
+/** The number of waivers that this visitor can approve. Undefined if some statements could not be read. */
+export async function waiversWaitingFor(
+  site: Pick<Site, 'found' | 'people' | 'host'>,
+  { approves, person = '' }: Pick<Visitor, 'approves' | 'person'>,
+): Promise<number | undefined> {
+  const project = site.found()?.project;
+  const all = await Promise.all(approves.map((name) => site.people.gathered(name)));
+  if (all.some(({ standing }) => standing.unverified.length > 0)) return undefined;
+  return all
+    .flatMap((gathered) => (project === undefined ? [] : waiverRequests(gathered, project, site.host.now())))
+    .filter(({ state, able }) => state === 'waiting' && able.includes(person)).length;
 }

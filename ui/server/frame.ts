@@ -4,7 +4,7 @@ import { html, type Link, type Part, postForm } from '../../pages/parts/index.ts
 import { sitePage } from '../../pages/site/index.ts';
 import { ACCESS_PATHS, hasLogin } from '../access/index.ts';
 import { EVENTS_PATH } from '../live/index.ts';
-import { waitsFor } from '../people/index.ts';
+import { waitsFor, waiversWaitingFor } from '../people/index.ts';
 import { ADDRESSES, type PageName, type Reply, type Site, type Visitor, withQuery } from '../site/index.ts';
 import type { Assets } from './assets.ts';
 
@@ -62,15 +62,18 @@ const navigationOf = (current: PageName | undefined, waiting: number | undefined
     isCurrent: name === current,
   }));
 
-/** The number of changes that wait for this visitor. Undefined if it is not known, because no number would mean that nothing waits. */
-async function waitingFor({ changes, records }: Site, visitor: Visitor): Promise<number | undefined> {
+/** The number of changes and waivers that wait for this visitor. Undefined if it is not known, because no number would mean that nothing waits. */
+async function waitingFor(site: Site, visitor: Visitor): Promise<number | undefined> {
+  const { changes, records } = site;
   if (visitor.approves.length === 0) return 0;
   if (!isComplete(records.progress())) return undefined;
   const late = Promise.withResolvers<undefined>();
   const timer = setTimeout(late.resolve, COUNT_MS);
   try {
-    const waiting = await Promise.race([changes.waiting(visitor.scope), late.promise]);
-    return waiting?.filter((change) => waitsFor(change, visitor)).length;
+    const both = Promise.all([changes.waiting(visitor.scope), waiversWaitingFor(site, visitor)]);
+    const [waiting, waivers] = (await Promise.race([both, late.promise])) ?? [];
+    if (waiting === undefined || waivers === undefined) return undefined;
+    return waiting.filter((change) => waitsFor(change, visitor)).length + waivers;
   } catch {
     // The page of approvals shows the reason.
     return undefined;

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import { hash } from 'node:crypto';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { openFileRows } from '../../../attest/index.ts';
 import { nonceOf } from '../../../attest/login/index.ts';
+import { environmentDigest, statementBytes } from '../../../engine/people/index.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { html, linesPart } from '../../../pages/parts/index.ts';
 import { findProject } from '../../../project/project.ts';
-import { approvalLines, exceptionsOf } from '../../../ui/people/index.ts';
+import { approvalLines, exceptionsOf, waiversWaitingFor } from '../../../ui/people/index.ts';
 import { APPROVALS, checked, shopOf } from '../../cli/people/shop.ts';
 import { bodyOf, testSources, visitorWith, wordsOf } from '../site.ts';
 import {
@@ -307,9 +308,13 @@ describe('a waiver', () => {
     await expect(world.post(page, as('dave'), YES)).rejects.toMatchObject(
       refusal('UI_FORBIDDEN', 'does not let you'),
     );
-    expect(wordsOf(await world.get('/ui/approvals', as('bob')))).toContain(
-      'Waits for you Open a request to read it and to answer. Subject',
+    expect(wordsOf(await world.get('/ui/approvals', as('bob')))).toMatch(
+      /^1 request waits for you, bob .* Waiver of pod.privileged/,
     );
+    const counts = ['alice', 'bob'].map((person) =>
+      waiversWaitingFor(world.site, { person, approves: ['production'] }),
+    );
+    expect(await Promise.all(counts)).toEqual([0, 1]);
     expect((await exceptionsOf(world.site, 'all')).open).toEqual([]);
     await world.sign(page, 'bob', YES);
     expect(wordsOf(await world.get(page, as('dave')))).toContain('Approved. It counts until 31 Dec 2026');
@@ -347,12 +352,19 @@ describe('a waiver', () => {
     await expect(ask('pod.privileged', { ticket: '' })).rejects.toMatchObject(
       refusal('UI_REQUEST', 'requires a ticket'),
     );
+    await expect(ask('pod.privileged', { covers: '/Pod/other/*' })).rejects.toMatchObject({
+      code: 'UI_REQUEST',
+    });
     await expect(ask('approval.missing')).rejects.toMatchObject(
       refusal('UI_CONFLICT', 'can never be waived'),
     );
     await expect(ask('images.digest')).rejects.toMatchObject({ code: 'UI_NOT_FOUND' });
     const page = waiverOf(
-      await world.sign(world.waive('pod.privileged'), 'alice', { ...ASK, days: '30', covers: 'kind' }),
+      await world.sign(world.waive('pod.privileged'), 'alice', {
+        ...ASK,
+        days: '30',
+        covers: 'apps/Deployment/shop/*',
+      }),
     );
     expect(wordsOf(await world.get(page, as('bob')))).toMatch(
       /One rule, many objects .* apps\/Deployment\/shop\/\* .* Too long for critical findings/,
@@ -382,6 +394,39 @@ it('exemptions of the Project are exceptions until their last day, within the sc
     },
   ]);
   expect((await exceptionsOf(site, ['staging'])).open).toEqual([]);
+});
+
+it('a break-glass is an exception until it ends, and its login counts only while the Project has the key', async () => {
+  const world = await open({ project: PROJECT.replace('[approval, waiver]', '[break-glass]') });
+  const [time, until] = ['2026-12-17T14:30:00.000Z', '2026-12-17T15:30:00.000Z'];
+  const subject = [{ name: 'environment', digest: { sha256: environmentDigest('production') } }];
+  const bytes = statementBytes('break-glass', subject, {
+    environment: 'production',
+    incident: 'INC-9',
+    time,
+    until,
+  });
+  writeFileSync(join(world.folder, 'glass.json'), await loginFile(bytes, 'bob'));
+  const openNow = async (keys = JWKS) => {
+    writeFileSync(join(world.current.found.directory, 'jwks.json'), keys);
+    await world.site.people.refresh();
+    return (await exceptionsOf(world.site, 'all')).open;
+  };
+  expect(await openNow()).toEqual([
+    {
+      ...{
+        kind: 'break-glass',
+        id: hash('sha256', bytes),
+        environments: ['production'],
+        rules: [],
+        covers: 'every object',
+      },
+      ...{ reason: 'incident INC-9', ticket: 'INC-9', since: time, until, renewals: 0, signers: ['bob'] },
+    },
+  ]);
+  expect(await openNow(JWKS.replace('"one"', '"other"'))).toEqual([]);
+  world.pass(60);
+  expect(await openNow()).toEqual([]);
 });
 
 it('a visitor outside the scope finds nothing', async () => {

@@ -111,7 +111,13 @@ export function findingsSection(decision: DecisionPredicate, requests: readonly 
           shown: isWaivable(rule) ? html`<a href="${ADDRESSES.rule(rule)}">${rule}</a>` : rule,
         }),
       },
-      { name: 'Object', cell: ({ object }) => objectLabel(object) },
+      {
+        name: 'Object',
+        cell: ({ object, path }) => ({
+          text: object,
+          shown: html`${objectLabel(object)}${path && html`<small><code>${path}</code></small>`}`,
+        }),
+      },
       { name: 'Severity', cell: ({ severity }) => ({ text: severity, shown: severityMark(severity) }) },
       { name: 'Result', cell: (one) => ({ text: one.result, shown: resultPart(one, decision, requests) }) },
     ],

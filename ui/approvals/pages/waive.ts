@@ -19,11 +19,16 @@ import { madeFrom } from '../../../project/people/made.ts';
 import { objectLabel } from '../../diff/index.ts';
 import { ADDRESSES, type Reply, type Site, type Visit } from '../../site/index.ts';
 import { requestRefusal, secondPeople } from '../sign/able.ts';
-import { wildcardOf } from '../sign/fields.ts';
+import { scopesOf } from '../sign/fields.ts';
 import { findingAt, requestsIn } from '../subjects.ts';
 import { BACK, commandsPart, factsPart, refusalPart, troublesPart } from './parts.ts';
 
 const USUAL_DAYS = 14;
+
+function scopeText(scope: string): string {
+  const [, kind = '', namespace = '', name] = scope.split('/');
+  return name === '*' ? `Every ${kind}${namespace && ` in ${namespace}`}` : `Only ${objectLabel(scope)}`;
+}
 
 export async function waivePage(site: Site, visit: Visit): Promise<Reply> {
   const { visitor } = visit;
@@ -42,14 +47,13 @@ export async function waivePage(site: Site, visit: Visit): Promise<Reply> {
     .filter(
       (one) =>
         one.rule === rule &&
-        [object, wildcardOf(object)].includes(one.object) &&
+        scopesOf(object).includes(one.object) &&
         (one.state === 'waiting' || one.state === 'approved'),
     )
     .map(
       ({ id, state, requester, expires }): Part =>
         html`<a href="${ADDRESSES.waiver(environment, id)}">${requester}’s, ${state}, until ${timePart(expires)}</a>`,
     );
-  const [, kind = '', namespace = ''] = object.split('/');
   const form = postForm(ADDRESSES.newWaiver(environment, { rule, object, decision }), visitor.formToken, [
     areaField({
       name: 'reason',
@@ -73,10 +77,10 @@ export async function waivePage(site: Site, visit: Visit): Promise<Reply> {
       },
       'number',
     ),
-    selectField({ name: 'covers', label: 'Covers' }, [
-      ['object', `Only ${objectLabel(object)}`],
-      ['kind', `Every ${kind}${namespace && ` in ${namespace}`}`],
-    ]),
+    selectField(
+      { name: 'covers', label: 'Covers' },
+      scopesOf(object).map((one) => [one, scopeText(one)]),
+    ),
     html`<p class="buttons"><button class="primary">Ask for the waiver</button><small>The next page shows the exact bytes before you sign.</small></p>`,
   ]);
   const command = [
@@ -107,14 +111,14 @@ export async function waivePage(site: Site, visit: Visit): Promise<Reply> {
       factsPart([
         ['Rule', html`<a href="${ADDRESSES.rule(rule)}">${rule}</a>`],
         ['Severity', severityMark(severity)],
-        ['Object', html`${objectLabel(object)} <code>${object}</code>`],
+        ['Object', html`${objectLabel(object)}<br><small><code>${object}</code></small>`],
         ['Environment', environment],
         ['Open waivers', open.length === 0 ? undefined : listed(open)],
         [
           'Not covered',
           made.length === 0
             ? undefined
-            : html`Kubernetes creates other objects from this one, and the webhook checks each. If the rule applies to them too, also waive it for ${listed(made.map((one) => html`<code>${one}</code>`))}.`,
+            : html`Kubernetes creates other objects from this one, and the webhook checks each. If the rule applies to them too, ask again for ${listed(made.map((one) => `“${scopeText(one)}”`))}.`,
         ],
       ]),
     ),

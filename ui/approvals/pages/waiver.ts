@@ -114,7 +114,7 @@ function scopeSection(site: Site, { request, requests }: WaiverSubject): Part {
       'Rule',
       html`<a href="${ADDRESSES.rule(rule)}">${rule}</a>, and <a href="${ADDRESSES.decisions({ environment, rule })}">its decisions in ${environment}</a>`,
     ],
-    ['Object', html`${objectLabel(object)} <code>${object}</code>`],
+    ['Object', html`${objectLabel(object)}<br><small><code>${object}</code></small>`],
     ['Reason', wordsPart(reason)],
     ['Ticket', ticket],
     [

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the fields of the forms that lead to a signature.
 import type { Severity } from '../../../engine/index.ts';
+import { madeFrom } from '../../../project/people/made.ts';
 import { textIn, UiError } from '../../site/index.ts';
 
 /** The limits of the published schemas. */
@@ -40,8 +41,12 @@ export function daysIn(form: URLSearchParams, most: number, severity: Severity):
   );
 }
 
-/** The id that stands for every object of the same kind and namespace. */
-export const wildcardOf = (object: string): string => `${object.split('/').slice(0, 3).join('/')}/*`;
+/** The scopes that a waiver of a finding may have: its object, every object of that kind, and the objects that Kubernetes makes from it. */
+export const scopesOf = (object: string): readonly string[] => [
+  object,
+  `${object.split('/').slice(0, 3).join('/')}/*`,
+  ...madeFrom(object),
+];
 
 /** A login must follow its statement within 15 minutes. This leaves five of them for the provider. */
 export const PREVIEW_MINUTES = 10;

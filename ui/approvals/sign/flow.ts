@@ -3,7 +3,6 @@
 // Each step makes the statement again from the form. No bytes are taken from the browser, only a time and a digest to compare with.
 import { AttestError } from '../../../attest/error.ts';
 import { EngineError } from '../../../engine/index.ts';
-import { claimedBy } from '../../../engine/people/claimed.ts';
 import { gather, type Signed, statementId } from '../../../engine/people/index.ts';
 import { acceptSigned, draftBytes, signedName } from '../../../project/people/draft.ts';
 import { provedFile, trustOf } from '../../../project/people/standing.ts';
@@ -125,9 +124,14 @@ async function verified(
   if (signed.person !== person) throw refused('another person has signed it');
   const environment = project.environments.find((one) => one.name === signed.statement.predicate.environment);
   if (environment === undefined) throw notFound('the environment');
-  const others = (await site.people.files()).filter(
-    (one) => claimedBy(one.bytes)?.environment === environment.name,
+  // Approvals of other things have no influence, and they are most of the files.
+  const about = plan.draft.subject[0]?.digest.sha256;
+  const related = (await site.people.gathered(environment.name)).signed.filter(
+    ({ kind, id, statement }) =>
+      kind !== 'approval' || id === about || statement.subject[0]?.digest.sha256 === about,
   );
+  const names = new Set(related.map((one) => one.file));
+  const others = (await site.people.files()).filter((one) => names.has(one.name));
   const file = await provedFile({ name, bytes: Buffer.from(text), isOwn: true }, project, now);
   const fault = plan.faultIn(
     gather([...others, file], { project, environment, trust: trustOf(project), at: now }),

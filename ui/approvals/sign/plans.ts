@@ -29,7 +29,7 @@ import {
   rolesOf,
   secondRefusal,
 } from './able.ts';
-import { daysIn, neededIn, typedIn, wildcardOf } from './fields.ts';
+import { daysIn, neededIn, scopesOf, typedIn } from './fields.ts';
 
 /** One statement that a visitor wants to sign. */
 export interface Plan {
@@ -151,8 +151,7 @@ export const requestPlan: Planner = async (site, visit, time) => {
   const { environment, decision, finding } = subject;
   const { rule, severity } = finding;
   const frame = frameOf(site, environment, time);
-  const covers = choiceIn(form, 'covers', ['object', 'kind']);
-  const object = covers === 'kind' ? wildcardOf(finding.object) : finding.object;
+  const object = choiceIn(form, 'covers', scopesOf(finding.object)) ?? finding.object;
   const days = daysIn(form, mostDays(severity, frame.project.waivers?.longestDays), severity);
   const reason = neededIn(form, 'reason', 'a waiver requires a reason');
   const ticket = neededIn(form, 'ticket', 'a waiver requires a ticket');
@@ -171,7 +170,7 @@ export const requestPlan: Planner = async (site, visit, time) => {
     draft: waiverDraft({ rule, object, reason, ticket, expires }, frame, severity),
     title: `request to waive ${rule}`,
     address: ADDRESSES.newWaiver(environment, { rule, object: finding.object, decision }),
-    fields: { covers, days: String(days), reason, ticket },
+    fields: { covers: object, days: String(days), reason, ticket },
     faultIn: ({ signed }, own) => (revocationsOf(signed)(own) ? 'it was revoked' : undefined),
   };
 };
