@@ -68,7 +68,7 @@ async function waitingFor(site: Site, visitor: Visitor): Promise<number | undefi
   if (visitor.approves.length === 0) return 0;
   if (!isComplete(records.progress())) return undefined;
   const late = Promise.withResolvers<undefined>();
-  const timer = setTimeout(late.resolve, COUNT_MS);
+  const timer = setTimeout(() => late.resolve(undefined), COUNT_MS);
   try {
     const both = Promise.all([changes.waiting(visitor.scope), waiversWaitingFor(site, visitor)]);
     const [waiting, waivers] = (await Promise.race([both, late.promise])) ?? [];

@@ -122,6 +122,7 @@ describe('the explanation of a decision', () => {
     decisionPage({
       decision: readDecision(statementWith(changes)),
       denied: undefined,
+      rejections: [],
       titleOf: () => undefined,
     });
 

@@ -149,7 +149,7 @@ async function effectOf(site: Site, { signed, gathered }: Shown): Promise<Part> 
   if (signed.kind === 'rejection')
     return html`${mark('deny', 'Rejected.')} ${name} cannot be released or started in ${environment} until ${signed.person} revokes this.`;
   if (change === undefined) return html`No check of its set is in this ledger.`;
-  return html`${mark('allow', 'Approved.')} ${name}: ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
+  return html`${mark('allow', 'Approved.')} See ${name}. ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
 }
 
 function revokeSection(site: Site, { visitor }: Visit, { kind, id, person, statement }: Signed): Part {
