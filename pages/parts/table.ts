@@ -56,7 +56,7 @@ export function tablePart(table: Table, csv?: string): Html {
       ? html`<th scope="row" role="rowheader">${shownOf(cell)}</th>`
       : html`<td role="cell" data-label="${columns[index]?.name}"${align(index)}><div>${shownOf(cell)}</div></td>`;
   const body = rows.map((row) => html`\n<tr role="row">${row.map(cellPart)}</tr>`);
-  const link = html`<p class="csv"><a href="${csv}" download aria-label="${label} as CSV">Download as CSV</a></p>`;
+  const link = html`<p class="csv"><a href="${csv}" download aria-label="Download as CSV: ${label}">Download as CSV</a></p>`;
   return html`<table class="sheet" role="table" aria-label="${label}"><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>${csv === undefined ? undefined : link}`;
 }
 

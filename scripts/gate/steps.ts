@@ -97,6 +97,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 20,
   },
   {
+    name: 'cluster: workloads and logs on the pages',
+    command: npm('test:cluster', '--', 'pages'),
+    about: ['ui/cluster', 'ui/deployments', 'ui/server', 'test/cluster/pages', 'test/cluster/parts/pages.ts'],
+    minutes: 20,
+  },
+  {
     name: 'container image',
     command: npm('test:container'),
     about: ['deploy', 'cli/launcher.cjs', 'test/container'],
