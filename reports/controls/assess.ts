@@ -2,6 +2,7 @@
 // Reads and verifies the records of one Project, and assesses each of its environments. The commands and the pages all come here.
 
 import { EngineError, type Problem } from '../../engine/error.ts';
+import { isLarge } from '../../engine/record/listing.ts';
 import type { EnvironmentAssessment } from '../../pages/controls/assessment.ts';
 import type { LedgerPlace } from '../../project/ledger/place.ts';
 import { gapsWithin, type ShownGap } from '../ledger/delivered.ts';
@@ -89,12 +90,17 @@ export async function assessLedger(
   await ledger.scan(span, async (stored) => {
     // The proof is made for all environments. Otherwise a row could be hidden by changing its environment.
     const record = await recordedOf(ledger, stored);
-    const { id, time, scope } = record.decision;
+    const { id, time, scope, set } = record.decision;
     const counter = counters.get(scope.environment);
     if (counter === undefined) return;
     const state = survey.stateOf(record);
     const counted = {
-      case: { id, time, entry: stored.row.number },
+      case: {
+        id,
+        time,
+        entry: stored.row.number,
+        subject: scope.application ?? (isLarge(set) ? undefined : set.objects[0]?.id),
+      },
       state,
       counted: state === 'valid' ? countKinds(record) : undefined,
     };

@@ -7,6 +7,8 @@ export interface Case {
   readonly entry: number;
   /** RFC 3339. */
   readonly time: string;
+  /** The name of its application, or else the id of its first object. */
+  readonly subject?: string | undefined;
 }
 
 /** A number of decisions, and the first of them with different ids. */

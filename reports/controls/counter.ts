@@ -92,3 +92,15 @@ export const controlsIn = (counter: Counter, { controls, rules }: Controls): rea
 /** The last decisions of a group that show a control at work. */
 export const proofsIn = (counter: Counter, control: MappedControl): readonly Case[] =>
   tallyIn(counter, control).proofs;
+
+/** The decisions that an assessment of a control names by their ids as the causes of a gap. */
+export function causesIn(counter: Counter, control: MappedControl, ids: readonly string[]): readonly Case[] {
+  const { open, processes, unjudged } = tallyIn(counter, control);
+  const known = [
+    counter.invalid,
+    open,
+    ...processes.map(({ missed }) => missed),
+    ...[...(unjudged?.values() ?? [])].map(({ cases }) => cases),
+  ].flatMap(({ first }) => first);
+  return ids.flatMap((id) => known.find((one) => one.id === id) ?? []);
+}

@@ -13,7 +13,7 @@ import {
 } from '../../pages/parts/index.ts';
 import { withQuery } from '../site/index.ts';
 import { environmentText, pagedPart, projectText } from './frame.ts';
-import type { Cell } from './result.ts';
+import { type Cell, NONE } from './result.ts';
 import { type Counts, cellsOf, countsOf, decisionsIn, type Placed, type View } from './view.ts';
 
 /** One environment or project. */
@@ -68,7 +68,7 @@ export function breakdownOf(
   const environments = view.cells.map((cell) => counted({ name: cell.environment, cells: [cell] }));
   const projects = projectsIn(view)
     .map(counted)
-    .sort((a, b) => b.counts.gap - a.counts.gap);
+    .sort((a, b) => unnamedLast(a, b) || b.counts.gap - a.counts.gap);
   const tableBy = (by: 'environment' | 'project', rows: typeof projects): Table =>
     tableOf<(typeof rows)[number]>(
       `Controls by ${by}`,
@@ -79,17 +79,24 @@ export function breakdownOf(
     environments: tableBy('environment', environments),
     projects: tableBy('project', projects),
   };
-  const finding = (rows: typeof projects, noun: string): string =>
-    gapsText(rows.filter(({ counts }) => counts.gap > 0).length, rows.length, noun);
   return {
     tables,
     sections: () => [
       section(
-        finding(environments, 'environment'),
+        gapsText(
+          environments.filter(({ counts }) => counts.gap > 0).length,
+          environments.length,
+          'environment',
+        ),
         'A gap in one environment counts as a gap of the control.',
         pagedPart(view, path, 'environments', tables.environments),
       ),
-      projectsSection(view, path, finding(projects, 'project'), tables.projects),
+      projectsSection(
+        view,
+        path,
+        projects.map((one) => ({ ...one, hasGaps: one.counts.gap > 0 })),
+        tables.projects,
+      ),
     ],
   };
 }
@@ -97,19 +104,33 @@ export function breakdownOf(
 /** `2 of 3 projects have gaps` */
 export function gapsText(gaps: number, all: number, noun: string): string {
   if (all === 1) return `The ${noun} has ${gaps === 0 ? 'no gap' : 'gaps'}`;
-  return gaps === 0
-    ? `No ${noun} has a gap`
+  if (gaps === 0) return `No ${noun} has a gap`;
+  return gaps === all
+    ? `Every ${noun} has gaps`
     : `${gaps} of ${plural(all, noun)} ${gaps === 1 ? 'has' : 'have'} gaps`;
 }
 
+/** Sorts the records without a project after all projects. */
+export const unnamedLast = (a: Group, b: Group): number => Number(a.name === NONE) - Number(b.name === NONE);
+
 /** The section about projects. It is left out if the visitor has chosen one. */
-export function projectsSection(view: View, path: string, finding: string, table: Table): Part {
+export function projectsSection(
+  view: View,
+  path: string,
+  rows: readonly (Group & { readonly hasGaps: boolean })[],
+  table: Table,
+): Part {
   if (view.filter.project !== undefined) return undefined;
-  if (table.rows.length === 0)
-    return section('No project has a decision', 'Projects appear with their first record.', RECORD_HINT);
+  const named = rows.filter(({ name }) => name !== NONE);
+  if (named.length === 0)
+    return section(
+      'No record names a project',
+      'A project is the repository of a job, or the application of a check.',
+      RECORD_HINT,
+    );
   return section(
-    finding,
-    'Each repository or application is assessed by its own records alone. The most gaps come first.',
+    gapsText(named.filter(({ hasGaps }) => hasGaps).length, named.length, 'project'),
+    `Each project is assessed by its own records alone.${named.length < rows.length ? ' Records that name no project, such as admissions, come last.' : ''}`,
     pagedPart(view, path, 'projects', table),
   );
 }

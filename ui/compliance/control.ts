@@ -4,7 +4,14 @@ import { type ControlAssessment, statusOfAll } from '../../pages/controls/assess
 import { capitalised, html, type Part, plural, section, tableOf } from '../../pages/parts/index.ts';
 import { notFound, withQuery } from '../site/index.ts';
 import { PATHS } from './addresses.ts';
-import { DECISIONS_COLUMN, gapsText, groupColumn, projectsIn, projectsSection } from './breakdown.ts';
+import {
+  DECISIONS_COLUMN,
+  gapsText,
+  groupColumn,
+  projectsIn,
+  projectsSection,
+  unnamedLast,
+} from './breakdown.ts';
 import { exceptionsFor, exceptionsSection, exceptionsTable } from './exceptions.ts';
 import { environmentText, head, pagedPart, type Sheet, statusPart } from './frame.ts';
 import { homeLink } from './framework.ts';
@@ -27,11 +34,11 @@ export function controlSheet(view: View, framework: Placed, id: string | undefin
   const control = framework.controls[place];
   if (control === undefined) throw notFound('the control', 'the page of the framework lists its controls');
   const path = PATHS.control(framework.name, control.id);
-  const results = detailsIn(view, framework).flatMap(({ assessment, proofs, lenient }): Result[] => {
+  const results = detailsIn(view, framework).flatMap(({ assessment, cases, lenient }): Result[] => {
     const own = assessment.controls[place];
     return own === undefined
       ? []
-      : [{ ...own, name: assessment.environment ?? NONE, proofs: proofs[place] ?? [], lenient }];
+      : [{ ...own, name: assessment.environment ?? NONE, cases: cases[place] ?? [], lenient }];
   });
   const status = statusOfAll(results);
   const projects = projectsIn(view)
@@ -40,7 +47,7 @@ export function controlSheet(view: View, framework: Placed, id: string | undefin
       status: statusIn(group.cells, framework.place, place),
       gaps: group.cells.filter((cell) => statusIn([cell], framework.place, place) === 'gap'),
     }))
-    .sort((a, b) => b.gaps.length - a.gaps.length);
+    .sort((a, b) => unnamedLast(a, b) || b.gaps.length - a.gaps.length);
   const exceptions = exceptionsFor(view, [control]);
   const tables = {
     environments: tableOf<Result>(
@@ -56,7 +63,7 @@ export function controlSheet(view: View, framework: Placed, id: string | undefin
     rules: rulesTable(view, results),
     processes: processesTable(results),
     records: recordsTable(results),
-    exceptions: exceptionsTable(exceptions),
+    exceptions: exceptionsTable(view, exceptions),
     projects: tableOf<(typeof projects)[number]>(
       'Status by project',
       [
@@ -73,7 +80,7 @@ export function controlSheet(view: View, framework: Placed, id: string | undefin
   };
   const gaps = results.filter((one) => one.status === 'gap');
   const above = html`${homeLink(view)} / <a href="${withQuery(PATHS.framework(framework.name), view.filter)}">${framework.title}</a>`;
-  const lead = `${capitalised(control.title)}.${control.notCovered === undefined ? '' : ` Other evidence is needed for ${control.notCovered}.`}`;
+  const lead = `${capitalised(control.title)}.${control.notCovered === undefined ? '' : ` Not covered: ${control.notCovered}.`}`;
   const isPartly = gaps.length > 0 && gaps.length < results.length;
   const where =
     gaps.length > 2
@@ -101,7 +108,7 @@ export function controlSheet(view: View, framework: Placed, id: string | undefin
       projectsSection(
         view,
         path,
-        gapsText(projects.filter((one) => one.status === 'gap').length, projects.length, 'project'),
+        projects.map((one) => ({ ...one, hasGaps: one.status === 'gap' })),
         tables.projects,
       ),
       auditorSection(view, framework.source),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Makes the reports that visitors order, and keeps them for some minutes.
 
+import { once } from 'node:events';
 import { type Job, openJobs, type Runner, unfinishedPage } from '../jobs/index.ts';
 import { notFound, type Route, type Scope, type Site, type Visit } from '../site/index.ts';
 import { PATHS } from './addresses.ts';
@@ -17,6 +18,12 @@ interface Ordered {
 
 const LIMITS = { deadlineMs: 600_000, keptMs: KEPT_MINUTES * 60_000 };
 
+/** Rejects at the signal, so that a server that never signs cannot hold up the queue. */
+async function stopped(signal: AbortSignal): Promise<never> {
+  if (!signal.aborted) await once(signal, 'abort');
+  throw signal.reason;
+}
+
 /** Collects the files, has the server sign their list, and archives them. If signing fails, no unsigned report takes its place. */
 const maker =
   (site: Site, { collect, archive }: Runners): Runner<Ordered, Report> =>
@@ -28,10 +35,8 @@ const maker =
     );
     if (collected.state === 'failed') return collected;
     const { facts: found, list, files } = collected.answer;
-    const archived = await archive(
-      { work: 'archive', files, signature: await site.server?.signReport(list) },
-      options,
-    );
+    const signature = await Promise.race([site.server?.signReport(list), stopped(options.signal)]);
+    const archived = await archive({ work: 'archive', files, signature }, options);
     return archived.state === 'failed'
       ? archived
       : { ...archived, answer: { ...archived.answer, ...found, isSigned } };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The exceptions of a period that concern some controls.
+
 import {
   type Column,
   capitalised,
@@ -17,10 +18,11 @@ import {
   timePart,
 } from '../../pages/parts/index.ts';
 import type { MappedControl } from '../../reports/controls/mapping.ts';
+import { sum } from '../../reports/controls/observed.ts';
 import { isAboutAllRules } from '../../reports/controls/share.ts';
 import { ADDRESSES } from '../site/index.ts';
-import { environmentText, pagedPart, projectText } from './frame.ts';
-import type { UsedException } from './result.ts';
+import { environmentText, pagedPart } from './frame.ts';
+import { NONE, type UsedException } from './result.ts';
 import type { View } from './view.ts';
 
 /** A coverage gap concerns every control. Break-glass also concerns every process, because it can replace approvals. */
@@ -44,13 +46,42 @@ const KINDS: Readonly<Record<UsedException['kind'], readonly [Mark, noun: string
   waiver: ['waived', 'waiver'],
 };
 
-function namePart({ kind, name, environment }: UsedException): Part {
-  if (kind === 'waiver')
-    return html`<a href="${ADDRESSES.waiver(environment, name)}"><code>${shortDigest(name)}</code></a>`;
-  return kind === 'break-glass' ? html`<code>${shortDigest(name)}</code>` : capitalised(name);
+/** One exception in one environment, with all rules and projects that used it. */
+interface Row extends Omit<UsedException, 'rule' | 'project'> {
+  readonly rules: readonly string[];
+  readonly projects: readonly string[];
+  /** The reason that a waiver or a break-glass statement gives, if the server still has the statement. */
+  readonly reason: string | undefined;
 }
 
-const COLUMNS: readonly Column<UsedException>[] = [
+/** The uses of an exception are in order, so the first is the latest. */
+const rowsOf = ({ reasons }: View, all: readonly UsedException[]): readonly Row[] =>
+  [
+    ...Map.groupBy(all, ({ kind, name, environment }) => JSON.stringify([kind, name, environment])).values(),
+  ].flatMap((uses) =>
+    uses.slice(0, 1).map((first) => ({
+      ...first,
+      findings: sum(uses.map(({ findings }) => findings)),
+      rules: [...new Set(uses.flatMap(({ rule }) => rule ?? []))].sort(),
+      projects: [...new Set(uses.flatMap(({ project = NONE }) => (project === NONE ? [] : project)))].sort(),
+      reason: reasons.get(first.name),
+    })),
+  );
+
+function namePart({ kind, name, environment, reason }: Row): Part {
+  if (kind !== 'waiver' && kind !== 'break-glass') return capitalised(name);
+  const text = reason ?? html`<code>${shortDigest(name)}</code>`;
+  return kind === 'waiver' ? html`<a href="${ADDRESSES.waiver(environment, name)}">${text}</a>` : text;
+}
+
+const MOST_NAMES = 4;
+
+const fewOf = (names: readonly string[], show: (name: string) => Part): Part => [
+  names.slice(0, MOST_NAMES).map((name) => html`<small>${show(name)}</small>`),
+  names.length > MOST_NAMES ? html`<small>and ${names.length - MOST_NAMES} more</small>` : undefined,
+];
+
+const COLUMNS: readonly Column<Row>[] = [
   {
     name: 'Exception',
     cell: (one) => ({
@@ -59,19 +90,22 @@ const COLUMNS: readonly Column<UsedException>[] = [
     }),
   },
   { name: 'Name', only: 'csv', cell: ({ name }) => name },
+  { name: 'Reason', only: 'csv', cell: ({ reason }) => reason },
   {
-    name: 'Rule',
-    cell: ({ rule }) =>
-      rule && { text: rule, shown: html`<a href="${ADDRESSES.rule(rule)}"><code>${rule}</code></a>` },
+    name: 'Rules',
+    cell: ({ rules }) => ({
+      text: rules.join(' '),
+      shown: fewOf(rules, (rule) => html`<a href="${ADDRESSES.rule(rule)}"><code>${rule}</code></a>`),
+    }),
   },
   {
     name: 'Environment',
-    cell: ({ environment, project }) => ({
+    cell: ({ environment, projects }) => ({
       text: environment,
-      shown: html`${environmentText(environment)}${project && html`<small>${projectText(project)}</small>`}`,
+      shown: [environmentText(environment), fewOf(projects, (name) => name)],
     }),
   },
-  { name: 'Project', only: 'csv', cell: ({ project }) => project },
+  { name: 'Projects', only: 'csv', cell: ({ projects }) => projects.join(' ') },
   { name: 'Findings', isNumber: true, cell: ({ last, findings }) => last && findings },
   {
     name: 'Last used',
@@ -84,7 +118,8 @@ const COLUMNS: readonly Column<UsedException>[] = [
   { name: 'Last decision', only: 'csv', cell: ({ last }) => last?.id },
 ];
 
-export const exceptionsTable = (all: readonly UsedException[]): Table => tableOf('Exceptions', COLUMNS, all);
+export const exceptionsTable = (view: View, all: readonly UsedException[]): Table =>
+  tableOf('Exceptions', COLUMNS, rowsOf(view, all));
 
 /** `1 coverage gap and 2 waivers`. One statement counts once, however many rules and projects used it. */
 export function exceptionsText(all: readonly UsedException[]): Part {
@@ -101,11 +136,12 @@ export function exceptionsText(all: readonly UsedException[]): Part {
 
 export function exceptionsSection(view: View, path: string, all: readonly UsedException[]): Part {
   const open = html`<a href="${ADDRESSES.exceptions()}">the exceptions that are open now</a>`;
+  const table = exceptionsTable(view, all);
   if (all.length > 0)
     return section(
-      exceptionsText(all),
-      html`Only signed waivers keep a control from being a gap. See also ${open}.`,
-      pagedPart(view, path, 'exceptions', exceptionsTable(all)),
+      plural(table.rows.length, 'exception'),
+      html`A signed waiver makes no gap. Other exceptions let findings through. See also ${open}.`,
+      pagedPart(view, path, 'exceptions', table),
     );
   const isKnown = view.assessed.limits.length === 0 && view.cells.every(({ invalid }) => invalid === 0);
   return section(

@@ -156,5 +156,5 @@ export function pagedPart(
 
 export const COMPLIANCE_STYLE = `
 .compliance-basis, .compliance-note, .compliance-note p { max-width: none; } .compliance-note p + p { margin-top: .5rem; }
-.compliance-status .mark { white-space: nowrap; } a.compliance-status { color: var(--ink); }
+.compliance-status .mark { white-space: nowrap; } #exceptions code { white-space: nowrap; } a.compliance-status { color: var(--ink); }
 .compliance-fields { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 14rem), 1fr)); gap: 1rem; max-width: 48rem; margin-bottom: 1rem; }`;

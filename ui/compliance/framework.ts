@@ -11,6 +11,7 @@ import {
   headline,
   html,
   type Part,
+  plural,
   section,
   type Table,
   tableOf,
@@ -19,10 +20,10 @@ import { controlsCsv } from '../../reports/controls/csv.ts';
 import { controlsOscal } from '../../reports/controls/oscal.ts';
 import { type Reply, UiError, withQuery } from '../site/index.ts';
 import { PATHS } from './addresses.ts';
-import { breakdownOf } from './breakdown.ts';
+import { breakdownOf, gapsText } from './breakdown.ts';
 import { exceptionsFor, exceptionsSection, exceptionsTable, exceptionsText } from './exceptions.ts';
 import { countsText, environmentText, head, pagedPart, type Sheet, statusPart } from './frame.ts';
-import { auditorSection, holdText } from './home.ts';
+import { auditorSection } from './home.ts';
 import { detailsOf, NONE } from './result.ts';
 import { countsOf, detailsIn, type Placed, type View } from './view.ts';
 
@@ -131,7 +132,7 @@ export function frameworkSheet(view: View, framework: Placed): Sheet {
   const controls = controlsTable(view, framework);
   const breakdown = breakdownOf(view, path, [framework]);
   const exceptions = exceptionsFor(view, framework.controls);
-  const lead = html`${holdText(counts.covered, framework.controls.length)}${counts.gap === 0 ? ', and none has a gap' : undefined}.${exceptions.length === 0 ? undefined : html` The period has <a href="#exceptions">${exceptionsText(exceptions)}</a>.`}`;
+  const lead = html`Of ${plural(framework.controls.length, 'control')} about deployments, ${countsText(counts)}.${exceptions.length === 0 ? undefined : html` The period has <a href="#exceptions">${exceptionsText(exceptions)}</a>.`}`;
   const file = (name: string, text: string): Part =>
     html`<a class="button" download href="${withQuery(`${path}/${name}`, view.filter)}">${text}</a>`;
   const limits = [...framework.notCovered.map(({ title }) => title), UNRECORDED];
@@ -141,16 +142,16 @@ export function frameworkSheet(view: View, framework: Placed): Sheet {
       : undefined;
   return {
     title: framework.title,
-    tables: { controls, ...breakdown.tables, exceptions: exceptionsTable(exceptions) },
+    tables: { controls, ...breakdown.tables, exceptions: exceptionsTable(view, exceptions) },
     main: () => [
       head(view, path, { above: homeLink(view), title: framework.title, lead }),
       section(
-        countsText(counts),
+        gapsText(counts.gap, framework.controls.length, 'control'),
         'Open a control to see its rules, its exceptions and the records that prove it.',
         pagedPart(view, path, 'controls', controls, MOST_CONTROLS),
       ),
-      breakdown.sections(),
       exceptionsSection(view, path, exceptions),
+      breakdown.sections(),
       auditorSection(
         view,
         framework.source,

@@ -51,7 +51,7 @@ export function homeSheet(view: View): Sheet {
   const withGaps = sound.filter((row) => (row.counts?.gap ?? 0) > 0).length;
   return {
     title: 'Compliance',
-    tables: { frameworks, ...breakdown.tables, exceptions: exceptionsTable(view.exceptions) },
+    tables: { frameworks, ...breakdown.tables, exceptions: exceptionsTable(view, view.exceptions) },
     main: () => [
       head(view, PATHS.home, {
         title: sound.length === 0 ? 'No framework can be assessed' : holdText(counts.covered, all),
@@ -62,14 +62,14 @@ export function homeSheet(view: View): Sheet {
         'A control holds only if signed records prove it. Open a framework to see its controls.',
         pagedPart(view, PATHS.home, 'frameworks', frameworks),
       ),
-      sound.length === 0 ? undefined : breakdown.sections(),
       exceptionsSection(view, PATHS.home, view.exceptions),
+      sound.length === 0 ? undefined : breakdown.sections(),
       auditorSection(view),
     ],
   };
 }
 
-export const holdText = (covered: number, all: number): string =>
+const holdText = (covered: number, all: number): string =>
   `${covered} of ${plural(all, 'control')} ${covered === 1 ? 'holds' : 'hold'}`;
 
 /** The way to the reports that an auditor can verify. `more` holds further downloads. */

@@ -140,7 +140,7 @@ export function ordersPage(site: Site, { query, visitor }: Visit): Reply {
       above: html`<a href="${PATHS.home}">Compliance</a>`,
       title,
       lead: [
-        'Each report is one file with signed records, which the auditor verifies offline. Without days it covers the last 90 days.',
+        'Each report is one file with signed records, which the auditor verifies offline. If you name no days, it covers the last 90.',
         limited,
       ],
     }),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The way from a control to the records that prove it, or that caused its gap.
+
 import {
   emptyPart,
   html,
@@ -10,30 +11,30 @@ import {
   tableOf,
   timePart,
 } from '../../pages/parts/index.ts';
+import type { Case } from '../../reports/controls/cases.ts';
+import { objectText } from '../changes/index.ts';
 import { ADDRESSES } from '../site/index.ts';
 import { decisionsAddress, environmentText, pagedPart } from './frame.ts';
 import type { Result } from './rules.ts';
 import type { View } from './view.ts';
 
-interface Row {
-  readonly id: string;
+interface Row extends Case {
   readonly environment: string;
   readonly isCause: boolean;
-  readonly time?: string;
 }
 
-/** The environment that is closest to production comes first. */
-const rowsOf = (results: readonly Result[]): readonly Row[] => [
-  ...results
+/** Causes come before proofs, and production before the first environment. */
+const rowsOf = (results: readonly Result[]): readonly Row[] =>
+  results
     .toReversed()
-    .flatMap(({ name, causes }) => causes.map((id) => ({ id, environment: name, isCause: true }))),
-  ...results
-    .toReversed()
-    .filter(({ status }) => status === 'covered')
-    .flatMap(({ name, proofs }) =>
-      proofs.toReversed().map(({ id, time }) => ({ id, time, environment: name, isCause: false })),
-    ),
-];
+    .flatMap(({ name, status, cases }) =>
+      (status === 'gap' ? cases : cases.toReversed()).map((one) => ({
+        ...one,
+        environment: name,
+        isCause: status === 'gap',
+      })),
+    )
+    .sort((a, b) => Number(b.isCause) - Number(a.isCause));
 
 export const recordsTable = (results: readonly Result[]): Table =>
   tableOf<Row>(
@@ -41,11 +42,12 @@ export const recordsTable = (results: readonly Result[]): Table =>
     [
       {
         name: 'Decision',
-        cell: ({ id, time }) => ({
+        cell: ({ id, subject = id }) => ({
           text: id,
-          shown: html`<a href="${ADDRESSES.decision(id)}"><code>${id}</code></a>${time && html`<small>${timePart(time)}</small>`}`,
+          shown: html`<a href="${ADDRESSES.decision(id)}">${subject.split('/').length === 4 ? objectText(subject) : subject}</a>`,
         }),
       },
+      { name: 'Time', cell: ({ time }) => ({ text: time, shown: timePart(time) }) },
       { name: 'Environment', cell: ({ environment }) => environmentText(environment) },
       {
         name: 'Shows',
@@ -63,8 +65,10 @@ export function recordsSection(view: View, path: string, results: readonly Resul
   if (table.rows.length === 0)
     return section(
       'No record proves this control',
-      'No single decision caused this either.',
-      emptyPart(html`The reasons above say why. See ${all}.`),
+      'Its status rests on missing evidence.',
+      emptyPart(
+        html`Decisions appear here when a rule of this control has judged their objects. See ${all}.`,
+      ),
     );
   const heading = results.some(({ causes }) => causes.length > 0)
     ? 'Records behind the gap'

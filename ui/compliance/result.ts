@@ -36,8 +36,8 @@ export interface Cell {
 /** One framework in one environment. */
 export interface Details {
   readonly assessment: EnvironmentAssessment;
-  /** For each control, the last decisions that show it at work. */
-  readonly proofs: readonly (readonly Case[])[];
+  /** For each control, the first decisions that caused its gap, or the last ones that show it at work if it holds. */
+  readonly cases: readonly (readonly Case[])[];
   /** The rules that the Project does not enforce fully today. */
   readonly lenient: ReadonlyMap<string, Enforcement>;
 }

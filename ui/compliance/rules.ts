@@ -24,7 +24,7 @@ import type { View } from './view.ts';
 export interface Result extends ControlAssessment, Pick<Details, 'lenient'> {
   /** The name of the environment. */
   readonly name: string;
-  readonly proofs: readonly Case[];
+  readonly cases: readonly Case[];
 }
 
 export const FIGURE_COLUMNS: readonly Column<Figures>[] = [
@@ -53,12 +53,22 @@ function rowsOf(results: readonly Result[]): readonly Row[] {
       ),
     };
   });
-  return rows.sort((a, b) => b.letThrough - a.letThrough || b.places.length - a.places.length);
+  return rows.sort(
+    (a, b) =>
+      b.letThrough - a.letThrough ||
+      b.waivers - a.waivers ||
+      b.denials - a.denials ||
+      b.places.length - a.places.length,
+  );
 }
 
 const MOST_PLACES = 6;
 
-function placesPart(places: readonly string[]): Part {
+const RULES_SHOWN = 10;
+
+function placesPart(places: readonly string[], results: readonly Result[]): Part {
+  if (results.length > 2 && results.every(({ name }, place) => places[place] === name))
+    return `all ${results.length} environments`;
   if (places.length === 0) return html`<span class="quiet">not in use</span>`;
   const more = places.length - MOST_PLACES;
   return `${places.slice(-MOST_PLACES).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
@@ -86,7 +96,10 @@ export function rulesTable(view: View, results: readonly Result[]): Table {
           shown: html`<a href="${ADDRESSES.rule(code)}">${capitalised(title)}</a><small><code>${code}</code></small>`,
         }),
       },
-      { name: 'Enforced in', cell: ({ places }) => ({ text: places.join(', '), shown: placesPart(places) }) },
+      {
+        name: 'Enforced in',
+        cell: ({ places }) => ({ text: places.join(', '), shown: placesPart(places, results) }),
+      },
       ...FIGURE_COLUMNS.map(linked),
     ],
     rowsOf(results),
@@ -108,7 +121,9 @@ export const processesTable = (results: readonly Result[]): Table =>
       },
       { name: 'Reason', only: 'csv', cell: ({ reason }) => reason },
     ],
-    results.flatMap(({ name, processes }) => processes.map((one) => ({ ...one, environment: name }))),
+    results
+      .flatMap(({ name, processes }) => processes.map((one) => ({ ...one, environment: name })))
+      .sort((a, b) => Number(a.isShown) - Number(b.isShown)),
   );
 
 export function rulesSections(
@@ -134,8 +149,8 @@ export function rulesSections(
     rules.rows.length > 0
       ? section(
           `${used} of ${plural(rules.rows.length, 'rule')} ${used === 1 ? 'was' : 'were'} in use`,
-          'A rule that is not in use proves nothing.',
-          pagedPart(view, path, 'rules', rules),
+          'Rules with findings come first. A rule that is not in use proves nothing.',
+          pagedPart(view, path, 'rules', rules, RULES_SHOWN),
         )
       : names.size === 0 && results.length > 0
         ? section(

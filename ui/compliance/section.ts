@@ -24,7 +24,7 @@ import { COMPLIANCE_STYLE, periodFields, type Sheet } from './frame.ts';
 import { faultySheet, fileName, frameworkSheet, reportFile } from './framework.ts';
 import { homeSheet } from './home.ts';
 import { inThreads, type Runners } from './runners.ts';
-import { frameworkIn, type Placed, type View, viewOf } from './view.ts';
+import { frameworkIn, type Placed, type View, viewOf, withReasons } from './view.ts';
 import { frameworksOf } from './work/setting.ts';
 
 /** The section, and a way to wait until it has no work. */
@@ -47,7 +47,10 @@ export function complianceSection(site: Site, runners: Runners = inThreads(site.
         throw notFound('the environment');
       const latest = assessments.latest(visitor.scope, periodIn(query, site.host.now()));
       if (!('first' in latest))
-        return reply(viewOf(latest, filter, query, environmentsOf(site, visitor.scope)), visit);
+        return reply(
+          await withReasons(viewOf(latest, filter, query, environmentsOf(site, visitor.scope)), site.people),
+          visit,
+        );
       const { first } = latest;
       if (isFile || wantsCsv) throw unavailable(first);
       const own = path.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name] ?? ''));

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // An assessment, narrowed to the environment and the project that a visitor has chosen.
+import { textAt } from '../../attest/members.ts';
 import { bytewise } from '../../engine/decide/finding.ts';
 import type { ControlStatus } from '../../pages/controls/assessment.ts';
-import { notFound } from '../site/index.ts';
+import { notFound, type People } from '../site/index.ts';
 import type { Filter } from './addresses.ts';
 import type { Latest } from './assessments.ts';
 import {
@@ -25,6 +26,8 @@ export interface View extends Latest {
   /** The chosen cells of the slice, in the order of the environments. */
   readonly cells: readonly Cell[];
   readonly exceptions: readonly UsedException[];
+  /** The reasons of waivers and break-glass statements, by their ids. */
+  readonly reasons: ReadonlyMap<string, string>;
 }
 
 /** @param order the known environments, from the first to production @throws {UiError} UI_NOT_FOUND */
@@ -53,7 +56,30 @@ export function viewOf(
     project === undefined
       ? (environment ?? one.environment) === one.environment
       : chosen.has(one.environment) && (one.project ?? project) === project;
-  return { ...latest, filter, query, environments, slice, cells, exceptions: exceptions.filter(concerns) };
+  return {
+    ...latest,
+    filter,
+    query,
+    environments,
+    slice,
+    cells,
+    exceptions: exceptions.filter(concerns),
+    reasons: new Map(),
+  };
+}
+
+/** Adds the reasons that people signed. A record names a statement only by its id, which stands in if the statement cannot be read. */
+export async function withReasons(view: View, people: Pick<People, 'gathered'>): Promise<View> {
+  const signed = view.exceptions.filter(({ kind }) => kind === 'waiver' || kind === 'break-glass');
+  const environments = [...new Set(signed.map(({ environment }) => environment))];
+  const all = await Promise.allSettled(environments.map((environment) => people.gathered(environment)));
+  const reasons = all
+    .flatMap((one) => (one.status === 'fulfilled' ? one.value.signed : []))
+    .flatMap((one) => {
+      const reason = textAt(one, 'statement', 'predicate', 'reason');
+      return reason ? [[one.id, reason] as const] : [];
+    });
+  return { ...view, reasons: new Map(reasons) };
 }
 
 export const cellsOf = ({ cells }: Slice, { environment }: Filter): readonly Cell[] =>

@@ -5,7 +5,7 @@ import { durationText } from '../../pages/parts/time.ts';
 import { failureOf } from '../../webhook/log.ts';
 import { UiError } from '../site/error.ts';
 import type { Scope } from '../site/visitor.ts';
-import type { Job, Outcome, Runner } from './job.ts';
+import type { Job, Outcome, Progress, Runner } from './job.ts';
 
 /** The bounds of a queue. */
 export interface JobLimits {
@@ -87,12 +87,11 @@ export function openJobs<Question, Answer>(
     const working = { id: entry.job.id, askedAt: entry.job.askedAt, state: 'working' } as const;
     entry.job = working;
     const deadline = AbortSignal.timeout(limits.deadlineMs);
-    const outcome = await run(question, {
-      signal: AbortSignal.any([closed.signal, deadline]),
-      onProgress: (progress) => {
-        if (entry.job.state === 'working') entry.job = { ...working, progress };
-      },
-    });
+    const signal = AbortSignal.any([closed.signal, deadline]);
+    const onProgress = (progress: Progress): void => {
+      if (entry.job.state === 'working') entry.job = { ...working, progress };
+    };
+    const outcome = await run(question, { signal, onProgress });
     if (outcome.state === 'failed' && deadline.aborted)
       return failed('JOB_DEADLINE', `the work was stopped after ${durationText(limits.deadlineMs)}`);
     const isTooLarge = outcome.state === 'done' && outcome.bytes > limits.keptBytes;

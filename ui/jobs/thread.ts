@@ -23,6 +23,7 @@ export function inThread<Question, Answer>(
 ): Runner<Question, Answer> {
   const exhausted = { code: 'JOB_MEMORY', message: `the work needs more than ${heapMib} MiB of memory` };
   return async (workerData, { signal, onProgress }) => {
+    if (signal.aborted) return { state: 'failed', failure: STOPPED };
     const resourceLimits = { maxOldGenerationSizeMb: heapMib };
     const worker = new Worker(file, { workerData, resourceLimits, execArgv: [] });
     const { promise, resolve } = Promise.withResolvers<Outcome<Answer>>();

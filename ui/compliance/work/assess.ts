@@ -9,7 +9,7 @@ import {
   environmentOf,
   type LedgerQuestion,
 } from '../../../reports/controls/assess.ts';
-import { type Counter, emptyCounter, proofsIn } from '../../../reports/controls/counter.ts';
+import { type Counter, causesIn, emptyCounter, proofsIn } from '../../../reports/controls/counter.ts';
 import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
 import { stagesIn } from '../../../reports/rules/schedule.ts';
 import { repositoryOf } from '../../records/owners.ts';
@@ -149,13 +149,14 @@ function slicer({ frameworks, gaps, counters: environments }: AssessedLedger, qu
   );
   return (counters: Counters, project: string | undefined): Slice => {
     const all = frameworks.map((framework) =>
-      [...counters].map(
-        ([environment, counter]): Details => ({
-          assessment: { project, ...environmentOf(environment, counter, framework, gaps) },
-          proofs: framework.controls.map((control) => proofsIn(counter, control)),
-          lenient: lenient.get(environment) ?? new Map(),
-        }),
-      ),
+      [...counters].map(([environment, counter]): Details => {
+        const assessment = { project, ...environmentOf(environment, counter, framework, gaps) };
+        const cases = framework.controls.map((control, place) => {
+          const { status, causes = [] } = assessment.controls[place] ?? {};
+          return status === 'covered' ? proofsIn(counter, control) : causesIn(counter, control, causes);
+        });
+        return { assessment, cases, lenient: lenient.get(environment) ?? new Map() };
+      }),
     );
     const cells = [...counters].map(([environment = NONE, { decisions, invalid }], place) => ({
       environment,
