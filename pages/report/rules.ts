@@ -12,10 +12,10 @@ import { capitalised, isBlocking, objectName, objectsIn, plural } from './words.
 type Checked = Pick<Answer, 'titles'> & { readonly decision: Pick<Answer['decision'], 'passed'> };
 
 /** Each rule that found something, with its fix and places, and the rules that found nothing. */
-export function rulesPart(answer: Checked, { objects }: Arranged): Part {
+export function rulesPart(answer: Checked, { objects, served }: Arranged): Part {
   const ids = new Map(objects.flat().flatMap(({ id, group }) => group.map((one) => [one, id] as const)));
   const groups = byRule([...ids.keys()]);
-  const clean = cleanRules(answer, groups);
+  const clean = cleanRules(answer, groups, groups.length === 0 && served === undefined);
   if (groups.length === 0 && clean === undefined) return undefined;
   return section(
     'By rule',
@@ -47,7 +47,7 @@ function ruleOf(answer: Checked, group: Group, ids: ReadonlyMap<Finding, string>
   );
 }
 
-function cleanRules(answer: Checked, groups: readonly Group[]): Part {
+function cleanRules(answer: Checked, groups: readonly Group[], isOpen: boolean): Part {
   const found = new Set(groups.map(([{ rule }]) => rule));
   const clean = Object.entries(answer.decision.passed).filter(([rule]) => !found.has(rule));
   if (clean.length === 0) return undefined;
@@ -58,6 +58,6 @@ function cleanRules(answer: Checked, groups: readonly Group[]): Part {
   return fold(
     mark('allow', `${plural(clean.length, 'rule')} found nothing`),
     html`<ul class="inside clean">${rows}</ul>`,
-    groups.length === 0,
+    isOpen,
   );
 }

@@ -55,6 +55,20 @@ function withParents(lines: readonly YamlLine[], same: ReadonlySet<number>): Rea
   return wanted;
 }
 
+/** Neighbouring changes. If the same fields changed, each new value stands below its old one. */
+function replaced(before: readonly YamlLine[], now: readonly YamlLine[]): readonly DiffLine[] {
+  const removed = before.map(({ text }): DiffLine => ({ kind: 'removed', text }));
+  const added = now.map(({ text }): DiffLine => ({ kind: 'added', text }));
+  const isPaired =
+    before.length === now.length &&
+    before.every(
+      ({ pointer }, index) => pointer === now[index]?.pointer && pointer !== before[index + 1]?.pointer,
+    );
+  return isPaired
+    ? removed.flatMap((line, index) => [line, ...added.slice(index, index + 1)])
+    : [...removed, ...added];
+}
+
 /** The lines that were removed and added. A hidden value that has changed is listed too, without the value. */
 export function changedLines(before: readonly YamlLine[], now: readonly YamlLine[]): readonly DiffLine[] {
   const pairs = common(before.map(keyOf), now.map(keyOf));
@@ -63,8 +77,7 @@ export function changedLines(before: readonly YamlLine[], now: readonly YamlLine
   const lines: DiffLine[] = [];
   let [nextBefore, nextNow] = [0, 0];
   for (const [was, is] of [...pairs, [before.length, now.length] as const]) {
-    for (const { text } of before.slice(nextBefore, was)) lines.push({ kind: 'removed', text });
-    for (const { text } of now.slice(nextNow, is)) lines.push({ kind: 'added', text });
+    for (const line of replaced(before.slice(nextBefore, was), now.slice(nextNow, is))) lines.push(line);
     if (wantedBefore.has(was) || wantedNow.has(is)) lines.push({ kind: 'same', text: now[is]?.text ?? '' });
     [nextBefore, nextNow] = [was + 1, is + 1];
   }

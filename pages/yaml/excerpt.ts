@@ -8,7 +8,7 @@ export interface MarkedLine {
 }
 
 const PARENTS = 3;
-const CHILDREN = 3;
+const CHILDREN = 4;
 
 /** The marked lines, the nearest keys above them and their first members. */
 export function linesAround(lines: readonly YamlLine[], marked: readonly number[]): readonly MarkedLine[] {
@@ -18,12 +18,17 @@ export function linesAround(lines: readonly YamlLine[], marked: readonly number[
       wanted.add(one);
       one = lines[one]?.parent ?? -1;
     }
-    for (let one = index + 1; one <= index + CHILDREN && (lines[one]?.parent ?? -1) >= index; one++)
-      wanted.add(one);
+    const children = lines.flatMap(({ parent }, one) => (parent === index ? [one] : []));
+    for (const child of children.slice(0, CHILDREN)) wanted.add(child);
   }
+  const isCut = (index: number): boolean =>
+    lines[index]?.text.endsWith(':') === true && ![...wanted].some((one) => lines[one]?.parent === index);
   const shown = [...wanted].sort((a, b) => a - b);
   return trimmed(
-    shown.map((index) => ({ text: lines[index]?.text ?? '', isMarked: marked.includes(index) })),
+    shown.map((index) => ({
+      text: `${lines[index]?.text ?? ''}${isCut(index) ? ' …' : ''}`,
+      isMarked: marked.includes(index),
+    })),
   );
 }
 

@@ -5,6 +5,7 @@ import { AttestError, type Reader, type Row } from '../../attest/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import type { Check } from '../../engine/record/prove.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
+import { trustOf } from '../../project/people/standing.ts';
 import { bundleOf } from '../ledger/ended.ts';
 import { type Given, type GivenPlace, givenAt, written } from '../ledger/given.ts';
 import { checksOf, isFault } from '../ledger/held.ts';
@@ -32,17 +33,19 @@ export interface ProofPlace extends GivenPlace {
 /** Rejects with {AttestError} LEDGER_UNAVAILABLE */
 export type Prover = (row: Row, decision: DecisionPredicate) => Promise<RecordProof>;
 
-const UNLISTED = /\[(?:KEY|LOG)_UNKNOWN\]$/;
+const UNLISTED = /\[(KEY|LOG)_UNKNOWN\]$/;
 
 /**
- * Returns the verifier for the rows of a ledger. A Project often lists only the keys of pipelines, so the server's own key also counts
- * for admissions and scans. It never counts for a check, because only the Project says which keys may release a change.
+ * Returns the verifier for the rows of a ledger. A Project often lists only the keys of pipelines, so the server's own key also counts.
+ * If the Project lists that key, its limits hold.
  */
 export function proverOf(place: ProofPlace): Prover {
-  const { reader, ownKeys, state, now } = place;
+  const { reader, ownKeys, found, state, now } = place;
   const lists = listsIn(state);
   const listed = orFault(() => givenAt(place));
   const own = new Map<Uint8Array, Given>();
+  const isListed = (key: Uint8Array): boolean =>
+    found !== undefined && trustOf(found.project).keys.some(({ der }) => Buffer.compare(der, key) === 0);
 
   async function prove(
     row: Row,
@@ -77,7 +80,8 @@ export function proverOf(place: ProofPlace): Prover {
   return async (row, decision) => {
     const proof = typeof listed === 'string' ? { fault: listed } : await prove(row, decision, listed, false);
     const key = ownKeys.find((der) => Buffer.compare(der, row.publicKey) === 0);
-    if (key === undefined || decision.phase === 'check' || !UNLISTED.test(proof.fault ?? '')) return proof;
+    const [, unknown] = UNLISTED.exec(proof.fault ?? '') ?? [];
+    if (key === undefined || unknown === undefined || (unknown === 'KEY' && isListed(key))) return proof;
     const given = own.get(key) ?? ownTrust(key);
     own.set(key, given);
     return prove(row, decision, given, true);

@@ -19,12 +19,25 @@ import { ADDRESSES, type IndexedRecord } from '../site/index.ts';
 const MOST_RULES = 3;
 const PHASES: Readonly<Record<string, string>> = { check: 'check', admission: 'admission', audit: 'scan' };
 
-function verdictOf({ verdict, isPending, waived, phase }: IndexedRecord): readonly [Mark, string] {
+/** Whether the record of an allow verifies. */
+type Holds = (record: IndexedRecord) => boolean;
+
+function verdictOf(record: IndexedRecord, holds: Holds): readonly [Mark, string] {
+  const { verdict, isPending, waived, phase } = record;
   if (isPending) return ['waits', 'lacked approvals'];
   if (verdict === 'deny') return phase === 'audit' ? ['warn', 'failures'] : ['deny', 'denied'];
   if (verdict !== 'allow') return ['error', 'no answer'];
+  if (!holds(record)) return ['error', 'not verified'];
   if (phase === 'audit') return ['allow', 'no failure'];
   return waived.length > 0 ? ['waived', 'by exception'] : ['allow', 'allowed'];
+}
+
+/** A short name for a requester. A job without a person is recorded by the issuer and subject of its token. */
+export function requesterText(id: string): string {
+  const [, repository] = /^https?:\S+ (?:project_path|repo):([^:]+)/.exec(id) ?? [];
+  return repository === undefined
+    ? id.replace(/^system:serviceaccount:/, 'service account ')
+    : `a job of ${repository}`;
 }
 
 function subjectCell({
@@ -70,15 +83,18 @@ const page = (name: string, shown: (record: IndexedRecord) => Part): Column<Inde
   only: 'page',
 });
 
-const COLUMNS: readonly Column<IndexedRecord>[] = [
+const columnsOf = (holds: Holds): readonly Column<IndexedRecord>[] => [
   { name: 'Decision', cell: subjectCell, only: 'page' },
-  page('Recorded as', (record) => mark(...verdictOf(record))),
-  page('Environment', ({ environment }) => environment),
+  page('Verdict', (record) => mark(...verdictOf(record, holds))),
+  page(
+    'Environment',
+    ({ environment }) => environment && html`<span class="decision-place">${environment}</span>`,
+  ),
   page('Rules', rulesPart),
-  page('Asked by', ({ requester }) => requester),
+  page('Asked by', ({ requester }) => requester && requesterText(requester)),
   page('Time', ({ time }) => (time === undefined ? undefined : timePart(time))),
   ...(['id', 'entry', 'time', 'phase'] as const).map((name) => csv(name, (record) => record[name])),
-  csv('recorded verdict', ({ verdict, isPending }) => (isPending ? 'pending' : verdict)),
+  csv('claimed verdict', ({ verdict, isPending }) => (isPending ? 'pending' : verdict)),
   ...(
     [
       'environment',
@@ -95,5 +111,6 @@ const COLUMNS: readonly Column<IndexedRecord>[] = [
   ...(['failed', 'warned', 'waived'] as const).map((name) => csv(name, (record) => record[name].join(' '))),
 ];
 
-export const decisionsTable = (records: readonly IndexedRecord[]): Table =>
-  tableOf('Decisions', COLUMNS, records);
+/** The CSV form has only the verdict that each record claims, so it needs no `holds`. */
+export const decisionsTable = (records: readonly IndexedRecord[], holds: Holds = () => false): Table =>
+  tableOf('Decisions', columnsOf(holds), records);

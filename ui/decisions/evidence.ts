@@ -23,7 +23,7 @@ const MOST_IMAGES = 50;
 const MOST_STATEMENTS = 20;
 
 export function evidenceSection(view: DecisionView): Part {
-  const { evidence, omittedEvidence = [], change, existing = [], inventory } = view.decision;
+  const { evidence, omittedEvidence = [], change, requester, existing = [], inventory } = view.decision;
   const tokens = (evidence ?? []).filter((one): one is RecordedToken => 'token' in one);
   const statements = (evidence ?? []).filter((one): one is RecordedStatement => !('token' in one));
   const rows: readonly Fact[] = [
@@ -35,6 +35,9 @@ export function evidenceSection(view: DecisionView): Part {
             html`<code>${change.id}</code>, ${change.trust === 'verified' ? 'proved by the id token' : 'as the job stated it'}`,
           ] as const,
         ]),
+    ...(requester === undefined
+      ? []
+      : [['Requester', html`<code>${requester.id}</code> (${requester.trust})`] as const]),
     ...tokens.map(
       ({ token }): Fact => [
         'Id token',

@@ -130,8 +130,8 @@ function moreOf([first]: Group, edit: Explained['edit'], view: DecisionView): Pa
 }
 
 /** Whether the Project has waivers, and the record is one to build on. */
-export const mayWaive = ({ site, proof }: DecisionView): boolean =>
-  proof.fault === undefined && site.found()?.project.waivers !== undefined;
+export const mayWaive = ({ site, proof, isSettled }: DecisionView): boolean =>
+  !isSettled && proof.fault === undefined && site.found()?.project.waivers !== undefined;
 
 const countOf = ({ objects }: Arranged): number =>
   objects.flat().reduce((sum, { group }) => sum + group.length, 0);

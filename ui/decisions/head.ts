@@ -19,6 +19,7 @@ import { stageMark } from '../changes/index.ts';
 import { objectLabel } from '../diff/index.ts';
 import { approvalLines } from '../people/index.ts';
 import { ADDRESSES } from '../site/index.ts';
+import { requesterText } from './columns.ts';
 import type { DecisionView } from './view.ts';
 
 /** The verdict of a page. */
@@ -36,10 +37,10 @@ const count = (
   is: (one: Counted) => boolean,
 ): number => omittedFindings.filter(is).reduce((sum, one) => sum + one.count, findings.filter(is).length);
 
-export const failuresOf = (decision: DecisionPredicate): number =>
+const failuresOf = (decision: DecisionPredicate): number =>
   count(decision, ({ rule, result }) => result === 'fail' && !isApprovalRule(rule));
 
-export const placeOf = ({ scope }: DecisionPredicate): string => scope.environment ?? 'the cluster';
+const placeOf = ({ scope }: DecisionPredicate): string => scope.environment ?? 'the cluster';
 
 export function wordsOf(view: DecisionView): Words {
   const { decision, status, proof, later } = view;
@@ -66,8 +67,8 @@ export function wordsOf(view: DecisionView): Words {
   if (code === 'approval.missing')
     return {
       kind: 'waits',
-      title: `Waits for approval: ${message}`,
-      lead: `No rule objects. Nothing of this change may reach ${placeOf(decision)} until people have approved it.`,
+      title: `Waits: ${message}`,
+      lead: `No rule denies it. Nothing of this change may reach ${placeOf(decision)} until people have approved it.`,
     };
   if (code === 'check.needed')
     return {
@@ -105,7 +106,7 @@ function scanWords(decision: DecisionPredicate): Words {
   };
 }
 
-function deniedWords({ decision, status }: DecisionView): Words {
+function deniedWords({ decision, status, isSettled }: DecisionView): Words {
   const lead =
     decision.phase === 'check'
       ? `This check lets nothing of the change reach ${placeOf(decision)}.`
@@ -117,6 +118,8 @@ function deniedWords({ decision, status }: DecisionView): Words {
       lead: `${lead} An error is never an allow.`,
     };
   const failures = failuresOf(decision);
+  if (isSettled)
+    return { kind: 'deny', title: 'Denied, and allowed later', lead: 'This check denied the change.' };
   const then = status.approvals.state === 'waiting' ? ', then get it approved' : '';
   return {
     kind: 'deny',
@@ -155,8 +158,8 @@ function timeLimitOf({ status }: DecisionView): Part {
   const { startBy } = status.by.decision;
   if (startBy === undefined) return undefined;
   return status.reason?.code === 'record.expired'
-    ? html` The time to apply it first ended on ${timePart(startBy)}, so a new deployment needs a new check.`
-    : html` It must be applied first by ${timePart(startBy)}.`;
+    ? html` The time to start applying it ended on ${timePart(startBy)}, so a new deployment needs a new check.`
+    : html` It must be applied for the first time by ${timePart(startBy)}.`;
 }
 
 /** The subject of a decision: `shop 2.1.0 to production`, or `Update of Deployment shop/web in production`. */
@@ -185,7 +188,7 @@ export function headPart(view: DecisionView, { kind, title, lead }: Words): Html
       ? { kind: 'open', name: 'Requester unknown', note: html`Decided ${timePart(time)}` }
       : {
           kind: isProved && requester.trust === 'verified' ? 'pen' : 'done',
-          name: requester.id,
+          name: requesterText(requester.id),
           note: html`Asked ${timePart(time)}${requester.trust === 'verified' ? '' : '. The name is not proved'}`,
         },
     {

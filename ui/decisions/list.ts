@@ -28,9 +28,12 @@ import {
   type Visit,
   withQuery,
 } from '../site/index.ts';
+import { verifiedTable } from './allows.ts';
 import { decisionsTable } from './columns.ts';
+import { isCounted } from './lookup.ts';
 
-const PAGE = 50;
+const PAGE = 25;
+const MOST_ON_PAGE = 100;
 const MOST_ROWS = 5000;
 const TEXTS = {
   rule: 'Rule',
@@ -100,16 +103,14 @@ export async function listPage(site: Site, visit: Visit): Promise<Reply> {
     ]),
   );
   const before = numberIn(query, 'before');
-  const limit = numberIn(query, 'limit', { least: 1, most: wantsCsv ? MOST_ROWS : 500 });
+  const limit = numberIn(query, 'limit', { least: 1, most: wantsCsv ? MOST_ROWS : MOST_ON_PAGE });
   const { records, next } = site.records.list(filter, {
     limit: limit ?? (wantsCsv ? MOST_ROWS : PAGE),
     before,
   });
   const address = (more: Readonly<Record<string, string | number | undefined>>): string =>
     withQuery(ADDRESSES.decisions(), { ...asked, limit, ...more });
-  const { done, total } = site.records.progress();
-  const isWhole = total - done < PAGE;
-  const table = decisionsTable(records);
+  const isWhole = isCounted(site);
   if (wantsCsv && !isWhole)
     throw new UiError(
       'UI_UNAVAILABLE',
@@ -120,7 +121,7 @@ export async function listPage(site: Site, visit: Visit): Promise<Reply> {
     return {
       kind: 'csv',
       name: 'decisions.csv',
-      table,
+      table: decisionsTable(records),
       ...(next !== undefined && { next: address({ before: next, format: 'csv' }) }),
     };
   const isFiltered = Object.values(asked).some((value) => value !== undefined);
@@ -133,12 +134,12 @@ export async function listPage(site: Site, visit: Visit): Promise<Reply> {
         : 'The ledger is still being read'
       : `${before !== undefined ? `${plural(records.length, 'older decision')}` : next !== undefined ? `The newest ${plural(records.length, 'decision')}` : plural(records.length, 'decision')}${isFiltered ? ' for this filter' : ''}`;
   const lead =
-    'Each line repeats what its record says. The page of a decision verifies the record, and says where the change stands now.';
+    'Each line has the verdict of that moment. The page of a decision says where its change stands now.';
   const list =
     records.length === 0
       ? emptyOf(isFiltered || before !== undefined, isWhole)
       : [
-          tablePart(table, address({ before, limit: undefined, format: 'csv' })),
+          tablePart(await verifiedTable(site, records), address({ before, limit: undefined, format: 'csv' })),
           next === undefined
             ? undefined
             : html`<p class="csv quiet">The file has up to ${MOST_ROWS.toLocaleString('en-US')} decisions. Narrow the dates to get older ones.</p>`,

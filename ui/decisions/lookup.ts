@@ -99,3 +99,9 @@ export const stillReading = (): UiError =>
     'the server has not read all records of the ledger yet',
     'try again in a moment',
   );
+
+/** Whether lists and counts from the index can be shown as complete. A busy server is always a few records ahead. */
+export function isCounted({ records }: Pick<Site, 'records'>): boolean {
+  const { done, total } = records.progress();
+  return done >= total || (done > 0 && total - done < 50);
+}

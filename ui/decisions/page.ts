@@ -42,7 +42,7 @@ async function diffSection({ site, decision }: DecisionView): Promise<Part> {
   if (decision.phase === 'admission')
     return section(
       'The request',
-      'The object as the API server sent it.',
+      'Its object, in the form that the digest covers.',
       admissionDiffPart(admissionDiffOf(site.place.state, decision)),
     );
   const diff = await diffOfDecision(site, decision);

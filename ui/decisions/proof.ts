@@ -69,7 +69,7 @@ async function yourselfPart({ site, decision, proof }: DecisionView): Promise<Pa
       ? 'It fails too.'
       : isAllow
         ? 'It ends with “verified, allowed”.'
-        : 'It confirms the signature, and exits with 1 because this record is no allow.';
+        : 'It confirms the signature, and exits with 1 because this record does not allow.';
   const rests = proof.fault === undefined && restsOnRecord(decision).size > 0;
   const hasStatements = rests && (await statementsOf(site, decision)).length > 0;
   const people = hasStatements

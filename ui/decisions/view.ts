@@ -17,6 +17,8 @@ export interface DecisionView extends Proved {
   readonly status: Status;
   /** A later check of the same set. */
   readonly later: Proved | undefined;
+  /** Set for a denial whose set a later check has allowed, for example with a waiver. Nothing is left to do then. */
+  readonly isSettled: boolean;
   /** The change of a check. */
   readonly change: Change | undefined;
   readonly gathered: Gathered | undefined;
@@ -27,6 +29,7 @@ export interface DecisionView extends Proved {
 
 /** The page waits this long for messages. After that it is shown without them, and loads itself again. */
 const WAIT_MS = 1500;
+const NO_APPROVALS = { state: 'unneeded', roles: [], rejections: [] } as const;
 const NOTHING_TO_EXPLAIN: Explanation = { findings: [], objects: new Map(), titles: new Map() };
 
 export async function viewOf(
@@ -44,12 +47,15 @@ export async function viewOf(
   const status = await statusOf(site, own);
   const isCheck = decision.phase === 'check' && environment !== undefined;
   const answer = await within(WAIT_MS, explained);
+  const later = status.by !== own ? status.by : isCheck ? await laterCheck(site, own) : undefined;
+  const isSettled = status.by === own && decision.verdict === 'deny' && later?.decision.verdict === 'allow';
   return {
     ...own,
     site,
     visitor,
-    status,
-    later: status.by !== own ? status.by : isCheck ? await laterCheck(site, own) : undefined,
+    status: isSettled ? { ...status, approvals: NO_APPROVALS } : status,
+    later,
+    isSettled,
     change: isCheck ? await site.changes.find(environment, decision.set.digest.sha256) : undefined,
     gathered: environment === undefined ? undefined : await site.people.gathered(environment),
     explanation:

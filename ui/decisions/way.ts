@@ -36,7 +36,10 @@ function stepsOf(view: DecisionView, { found }: Findings): readonly Html[] {
   const { decision, status, later } = view;
   const code = status.reason?.code;
   if (code === undefined || code === 'record.expired' || decision.phase === 'audit') return [];
-  const again = step('Check again', 'Run the job with countersign check again. Its new record decides.');
+  const again = step(
+    'Check again',
+    html`Run the job with <code>countersign check</code> again. Its new record decides.`,
+  );
   if (code === 'record.unverified')
     return [
       step(

@@ -107,7 +107,7 @@ export function openCatalogue(
       environments,
       rules: [...codes].sort().flatMap((code) => all.get(code) ?? []),
       lack: typeof read === 'string' ? read : undefined,
-      describe: (code) => all.get(code),
+      describe: (code) => all.get(code) ?? deliveryRule(code),
       packOf,
       appliedIn(environment, rule) {
         const { code, origin } = rule;
@@ -115,7 +115,7 @@ export function openCatalogue(
         if (origin !== 'own' && !listed.some(({ rules }) => rules.includes(code))) return undefined;
         const severity = rule.severity && severityIn(listed, { code, severity: rule.severity });
         const stages = stagesAt(
-          enforceOf(enforcements.get(environment) ?? {}, code),
+          enforceOf(enforcements.get(environment) ?? enforcementsOf(environment, tools), code),
           rule.effectiveOn,
           site.host.now(),
         );
@@ -159,6 +159,33 @@ function builtInRules(folder: string): ReadonlyMap<string, Described> {
       };
     });
   return new Map([...engine, ...shipped].map((rule) => [rule.code, rule]));
+}
+
+/** The steps of the check for protected environments, which are in no policy. */
+const DELIVERY: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    candidates: 'A record for this environment lists the object',
+    record: 'The record that lists the object still counts',
+    content: 'The object is the approved one',
+    secret: 'A Secret has the approved keys',
+    images: 'Only approved images run',
+    delete: 'A deletion was approved',
+    derived: 'An object that a controller makes follows from its owner',
+    promotion: 'Argo Rollouts promotes an approved revision',
+    rollback: 'The request returns to an earlier change',
+    sync: 'Argo CD syncs an approved revision',
+    unchecked: 'Approvals count only in the pipeline, not in the cluster',
+  }).map(([step, title]) => [`delivery.${step}`, title]),
+);
+
+function deliveryRule(code: string): Described | undefined {
+  const title = DELIVERY.get(code);
+  const markdown = `A protected environment admits only what a signed record has approved. This is one step of that check.
+
+## Fix
+
+The message of the denial names the cause and the next step. Usually you run \`countersign check\` with the change, have it approved, and apply exactly the checked objects.`;
+  return title === undefined ? undefined : { code, title, markdown, origin: 'engine', controls: [] };
 }
 
 /** A rule that only records name, such as one that a pipeline added with `--policy`. */

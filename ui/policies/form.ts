@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The form for a proposed change of policy.
+
 import { ALL_RULES } from '../../engine/decide/enforcement.ts';
+import { SEVERITIES } from '../../engine/decide/finding.ts';
 import {
   areaField,
   capitalised,
@@ -120,6 +122,14 @@ export function formPart({ site, visitor, catalogue, values }: FormView): Part {
         MODES.map((mode) => [mode, mode]),
       ),
     ]}</div>`,
+    selectField(
+      field(
+        'fail-on',
+        'Lowest severity that blocks',
+        html`This is <code>failOn</code>. Rules below it only warn.`,
+      ),
+      [['', 'As today'], ...SEVERITIES.map((one) => [one, one] as const)],
+    ),
     areaField(
       field(
         'parameters',

@@ -15,6 +15,7 @@ import {
   tablePart,
   tabsPart,
 } from '../../pages/parts/index.ts';
+import { isCounted } from '../decisions/index.ts';
 import {
   ADDRESSES,
   type Counted,
@@ -39,12 +40,6 @@ interface Row extends Pick<Counted, 'denied' | 'warned' | 'waived'> {
 
 /** With more environments, the table would be too wide. Each environment then has its own tab. */
 const MOST_COLUMNS = 4;
-
-/** Whether counts from the index can be shown as complete. A busy server is always a few records ahead. */
-export function isCounted({ records }: Pick<Site, 'records'>): boolean {
-  const { done, total } = records.progress();
-  return total - done < 50;
-}
 
 function rowsOf(site: Site, scope: Scope, catalogue: Catalogue): readonly Row[] {
   const { dates, from } = periodOf(site.host.now());

@@ -21,16 +21,16 @@ export function periodOf(now: Date): { readonly dates: readonly string[]; readon
   return { dates: Array.from({ length: DAYS }, (_, index) => dateOf(first + index)), from: first * DAY_MS };
 }
 
-const MODES = { deny: ['deny', 'denies'], warn: ['warn', 'warns'], audit: ['error', 'records'] } as const;
+/** Denying is the usual mode, so only the others catch the eye. */
+const MODES = { deny: 'denies', warn: mark('warn', 'warns'), audit: mark('warn', 'records') } as const;
 
 export function modeCell(applied: Applied | undefined): Cell {
   if (applied === undefined) return { text: 'off', shown: html`<span class="quiet">off</span>` };
-  const [kind, word] = MODES[applied.mode];
   const dates = datesOf(applied).join(', ');
-  const shown = applied.mode === 'audit' ? html`<span class="quiet">records only</span>` : mark(kind, word);
+
   return {
     text: [applied.mode, ...datesOf(applied)].join(', '),
-    shown: html`${shown}${dates === '' ? undefined : html`<small>${dates}</small>`}`,
+    shown: html`${MODES[applied.mode]}${dates === '' ? undefined : html`<small>${dates}</small>`}`,
   };
 }
 

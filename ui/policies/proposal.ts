@@ -2,6 +2,7 @@
 // Reads a proposed change of policy from a form, and makes the Project that it would give.
 import type { Environment, Project } from '../../engine/context/project.ts';
 import { ALL_RULES, type Enforcement } from '../../engine/decide/enforcement.ts';
+import { SEVERITIES } from '../../engine/decide/finding.ts';
 import { EngineError } from '../../engine/index.ts';
 import { type PackName, packVersions } from '../../engine/policy/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
@@ -18,6 +19,8 @@ export interface Proposal {
   readonly rego: string | undefined;
   /** The change in words. */
   readonly summary: readonly string[];
+  /** Why a rule that was set to deny still only warns. */
+  readonly caveats: readonly string[];
   /** New parameters of the user's own rules, by rule. */
   readonly ownParameters: Readonly<Record<string, unknown>>;
 }
@@ -51,7 +54,9 @@ export function proposalOf(site: Site, { form, visitor }: Visit, catalogue: Cata
   const pack = choices.get(choiceIn(form, 'pack', [...choices.keys()]) ?? '');
   const [rule, mode = 'deny'] = [textIn(form, 'rule'), choiceIn(form, 'mode', MODES)];
   const parameters = parametersIn(form, site);
-  const packed = pack === undefined ? today : withPack(today, pack, catalogue);
+  const failOn = choiceIn(form, 'fail-on', SEVERITIES);
+  const limited = failOn === undefined ? today : { ...today, failOn };
+  const packed = pack === undefined ? limited : withPack(limited, pack, catalogue);
   const isOwn = (code: string): boolean => catalogue.describe(code)?.origin === 'own';
   for (const code of [
     ...(rule === undefined || rule === ALL_RULES ? [] : [rule]),
@@ -76,16 +81,43 @@ export function proposalOf(site: Site, { form, visitor }: Visit, catalogue: Cata
   const summary = [
     ...(pack === undefined ? [] : [`the pack ${pack.name} in version ${pack.version}, set to deny`]),
     ...(rule === undefined ? [] : [`${rule === ALL_RULES ? 'all rules' : rule} set to ${mode}`]),
+    ...(failOn === undefined || environment.failOn === undefined ? [] : [`failOn set to ${failOn}`]),
     ...Object.keys(parameters).map((code) => `new parameters for ${code}`),
     ...(rego === undefined ? [] : ['your Rego']),
   ];
+  const denying = [
+    ...(pack === undefined ? [] : catalogue.packOf(pack).rules),
+    ...(rule !== undefined && mode === 'deny' ? [rule] : []),
+  ];
   return {
+    caveats: caveatsOf(denying, environment, catalogue),
     project: { ...project, policies, environments: [environment] },
     environment,
     rego,
     summary,
     ownParameters,
   };
+}
+
+/** Without these notes, a result of no denials would look like proof that the rules are safe to enforce. */
+function caveatsOf(
+  denying: readonly string[],
+  environment: Environment,
+  catalogue: Catalogue,
+): readonly string[] {
+  const mild = [...new Set(denying)].flatMap((code) => {
+    const rule = catalogue.describe(code);
+    const applied = rule && catalogue.appliedIn(environment, rule);
+    return applied === undefined || applied.mode === 'deny'
+      ? []
+      : [{ code, isBelowLimit: applied.isBelowLimit }];
+  });
+  return [...Map.groupBy(mild, ({ isBelowLimit }) => isBelowLimit)].map(([isBelowLimit, own]) => {
+    const why = isBelowLimit
+      ? `their severity is below failOn: ${environment.failOn}`
+      : 'the environment or their own date makes them milder';
+    return `these rules still do not deny, because ${why}: ${own.map(({ code }) => code).join(', ')}`;
+  });
 }
 
 function sized(form: URLSearchParams, name: string, mostKib: number): string | undefined {

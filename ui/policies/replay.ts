@@ -2,6 +2,7 @@
 // The work of a replay's thread: it lets the proposed policies decide the records of one environment again.
 // The answer has ids, verdicts and the names of rules. It has no messages, because a rule could copy a kept input into one.
 import { type KeptInputs, openReader } from '../../attest/index.ts';
+import { limitedBy } from '../../engine/decide/fail_on.ts';
 import { EngineError } from '../../engine/index.ts';
 import { DEFAULT_NAMESPACES } from '../../engine/policy/index.ts';
 import { readDecision } from '../../engine/record/predicate.ts';
@@ -133,6 +134,10 @@ async function load(
     ) ?? [];
   const added = [...new Set(own.flatMap(({ rules }) => rules.map(({ code }) => code)))];
   if (instead?.settings === undefined) return { instead, added };
+  const { failOn } = instead.settings;
+  for (const { code, severity, isSeverityAssumed } of own.flatMap(({ rules }) => rules))
+    if (limitedBy(failOn, 'fail', isSeverityAssumed ? undefined : severity) !== 'fail')
+      warn(`${code} only warns, because its severity is below failOn: ${failOn}`);
   // In an environment that only warns, new rules would otherwise deny nothing, and look harmless.
   const enforcement = {
     ...instead.settings.enforcement,

@@ -103,7 +103,7 @@ export function resultPage(view: Omit<FormView, 'values'>, started: Started, wan
   return { kind: 'page', title: `Replay of ${started.proposal.environment.name}`, current: 'policies', main };
 }
 
-function headOf({ proposal: { environment, summary } }: Started, answer: Replayed): Part {
+function headOf({ proposal: { environment, summary, caveats } }: Started, answer: Replayed): Part {
   const {
     records,
     replayed,
@@ -111,6 +111,9 @@ function headOf({ proposal: { environment, summary } }: Started, answer: Replaye
     warnings,
   } = answer;
   const missing = records - replayed;
+  const notes = [...caveats, ...new Set(warnings)].map(
+    (one) => html`<p class="note">${capitalised(one)}.</p>`,
+  );
   const title =
     replayed === 0
       ? mark('error', records === 0 ? 'No decision to replay' : 'No decision could be replayed')
@@ -120,7 +123,7 @@ function headOf({ proposal: { environment, summary } }: Started, answer: Replaye
             `It would have denied ${denied.length.toLocaleString('en-US')} more of ${plural(replayed, 'decision')}`,
           )
         : mark(
-            missing > 0 ? 'warn' : 'allow',
+            missing + notes.length > 0 ? 'warn' : 'allow',
             `It would have denied nothing more in ${plural(replayed, 'decision')}`,
           );
   const lead = html`${environment.name} in the last ${DAYS} days, with ${summary.length === 0 ? 'the policies of today' : listed(summary)}.${[
@@ -132,16 +135,8 @@ function headOf({ proposal: { environment, summary } }: Started, answer: Replaye
       : html` <b>${missing.toLocaleString('en-US')} of ${plural(records, 'record')} could not be replayed.</b>`,
     records === 0 ? ' The ledger has no decision of this environment in that time.' : undefined,
   ]}`;
-  const notes = [
-    'The result is compared with the recorded verdicts, so it includes other changes of policy since then.',
-    ...warnings.map((one) => `${capitalised(one)}.`),
-  ];
-  return headline({
-    above: ABOVE,
-    title,
-    lead,
-    below: replayed === 0 ? undefined : html`<p class="quiet">${notes.join(' ')}</p>`,
-  });
+  const below = html`<div><p class="quiet">The result is compared with the recorded verdicts, so it includes other changes of policy since then.</p>${notes}</div>`;
+  return headline({ above: ABOVE, title, lead, below: replayed === 0 ? undefined : below });
 }
 
 const countsTable = (name: string, counts: readonly Count[]): Table =>

@@ -20,7 +20,7 @@ import {
   tablePart,
 } from '../../pages/parts/index.ts';
 import { markdownPart } from '../../pages/rules/markdown.ts';
-import { decisionsTable } from '../decisions/index.ts';
+import { isCounted, verifiedTable } from '../decisions/index.ts';
 import {
   ADDRESSES,
   notFound,
@@ -32,7 +32,6 @@ import {
   withQuery,
 } from '../site/index.ts';
 import { type Catalogue, type Described, recordedRule, STILL_READING } from './catalogue.ts';
-import { isCounted } from './list.ts';
 import { countCell, DAYS, lackPart, modeCell, periodOf, replayAddress } from './parts.ts';
 
 const RECENT = 10;
@@ -74,7 +73,7 @@ export async function rulePage(
     records.length === 0
       ? undefined
       : section('Recent decisions', 'The rule denied, warned or was waived in these.', [
-          tablePart(decisionsTable(records)),
+          tablePart(await verifiedTable(site, records)),
           next === undefined ? undefined : all,
         ]),
   ];
@@ -117,7 +116,7 @@ function textPart({ rule: { markdown, controls }, catalogue }: RuleView): Part {
   };
   // The page has the title and the severity above, and its own headings come before those of the text.
   const text = markdown.replace(/^# .*\s*(?:\*\*Severity\*\* .*)?/, '');
-  const links = html`${controls.map((control) => html`<code>${control}</code> `)}<br><a href="${ADDRESSES.compliance()}">See whether they hold</a>`;
+  const links = html`${listed(controls.map((control) => html`<code>${control}</code>`))}<br><a href="${ADDRESSES.compliance()}">See whether they hold</a>`;
   return html`<div class="stack"><div class="prose policy-text">${markdownPart(text, target, 3)}</div>${controls.length === 0 ? undefined : facts([['Controls', links]])}</div>`;
 }
 

@@ -21,8 +21,7 @@ const REPLAY_FILE = isSource ? './replay_worker.ts' : './replay_worker.js';
 const STYLE = `${PROSE_STYLE}
 .policy-text { padding-top: 0; } .policy-text h3 { margin-top: 1.5rem; }
 .policy-form textarea { font: .8125rem/1.55 ui-monospace, "SF Mono", "Cascadia Mono", Menlo, Consolas, "Liberation Mono", monospace; }
-.policy-form > .filter { display: flex; max-width: 44rem; } .policy-form > .filter .field { max-width: none; }
-.policy-rules .mark { white-space: nowrap; }`;
+.policy-form > .filter { display: flex; max-width: 44rem; } .policy-form > .filter .field { max-width: none; }`;
 
 /** The threads of the section. Tests do the same work without threads. */
 export interface PolicyThreads {
