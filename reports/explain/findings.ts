@@ -44,7 +44,7 @@ export interface Explanation {
 /** Lines are made for this many objects, and edits for this many findings. */
 const MOST_OBJECTS = 100;
 const MOST_EDITS = 100;
-const MOST_LINES = 50_000;
+const MOST_LINES = 20_000;
 const CONTEXT_LINES = 2;
 
 /** An explanation with nothing but the reason for that. */

@@ -19,15 +19,20 @@ import { ADDRESSES, type IndexedRecord } from '../site/index.ts';
 const MOST_RULES = 3;
 const PHASES: Readonly<Record<string, string>> = { check: 'check', admission: 'admission', audit: 'scan' };
 
-/** Whether the record of an allow verifies. */
-type Holds = (record: IndexedRecord) => boolean;
+/** The facts of a record that the index lacks. */
+export interface Read {
+  readonly holds: boolean;
+  readonly revision?: string | undefined;
+}
 
-function verdictOf(record: IndexedRecord, holds: Holds): readonly [Mark, string] {
+type ReadOf = (record: IndexedRecord) => Read | undefined;
+
+function verdictOf(record: IndexedRecord, readOf: ReadOf): readonly [Mark, string] {
   const { verdict, isPending, waived, phase } = record;
   if (isPending) return ['waits', 'lacked approvals'];
   if (verdict === 'deny') return phase === 'audit' ? ['warn', 'failures'] : ['deny', 'denied'];
   if (verdict !== 'allow') return ['error', 'no answer'];
-  if (!holds(record)) return ['error', 'not verified'];
+  if (readOf(record)?.holds !== true) return ['error', 'not verified'];
   if (phase === 'audit') return ['allow', 'no failure'];
   return waived.length > 0 ? ['waived', 'by exception'] : ['allow', 'allowed'];
 }
@@ -40,14 +45,10 @@ export function requesterText(id: string): string {
     : `a job of ${repository}`;
 }
 
-function subjectCell({
-  id = '',
-  application,
-  object,
-  objects = 1,
-  phase = '',
-  project,
-}: IndexedRecord): Cell {
+function subjectCell(
+  { id = '', application, object, objects = 1, phase = '', project }: IndexedRecord,
+  revision: string | undefined,
+): Cell {
   const first = object === undefined ? 'No object' : objectLabel(object);
   const name = (phase === 'check' ? application : undefined) ?? first;
   const notes = [
@@ -57,7 +58,7 @@ function subjectCell({
   ];
   return {
     text: name,
-    shown: html`<a href="${ADDRESSES.decision(id)}">${name}</a><small>${notes.join(' · ')}</small>`,
+    shown: html`<a href="${ADDRESSES.decision(id)}">${name}${revision && ` ${revision.replace(/^([0-9a-f]{7})[0-9a-f]{33,}$/, '$1')}`}</a><small>${notes.join(' · ')}</small>`,
   };
 }
 
@@ -83,9 +84,9 @@ const page = (name: string, shown: (record: IndexedRecord) => Part): Column<Inde
   only: 'page',
 });
 
-const columnsOf = (holds: Holds): readonly Column<IndexedRecord>[] => [
-  { name: 'Decision', cell: subjectCell, only: 'page' },
-  page('Verdict', (record) => mark(...verdictOf(record, holds))),
+const columnsOf = (readOf: ReadOf): readonly Column<IndexedRecord>[] => [
+  { name: 'Decision', cell: (record) => subjectCell(record, readOf(record)?.revision), only: 'page' },
+  page('Verdict', (record) => mark(...verdictOf(record, readOf))),
   page(
     'Environment',
     ({ environment }) => environment && html`<span class="decision-place">${environment}</span>`,
@@ -111,6 +112,6 @@ const columnsOf = (holds: Holds): readonly Column<IndexedRecord>[] => [
   ...(['failed', 'warned', 'waived'] as const).map((name) => csv(name, (record) => record[name].join(' '))),
 ];
 
-/** The CSV form has only the verdict that each record claims, so it needs no `holds`. */
-export const decisionsTable = (records: readonly IndexedRecord[], holds: Holds = () => false): Table =>
-  tableOf('Decisions', columnsOf(holds), records);
+/** The CSV form has only the verdict that each record claims, so it needs no `readOf`. */
+export const decisionsTable = (records: readonly IndexedRecord[], readOf: ReadOf = () => undefined): Table =>
+  tableOf('Decisions', columnsOf(readOf), records);

@@ -38,9 +38,10 @@ export async function isCaughtUp({ records }: Pick<Site, 'records'>): Promise<bo
     CATCH_UP_MS,
     records.catchUp().then(() => true),
   );
-  const { done, total } = records.progress();
+  const { done, total, trouble } = records.progress();
+  if (isDone === true && done >= total) return true;
   // A busy server adds records all the time, so the index need not reach those that came meanwhile.
-  return done >= (isDone ? total : Math.max(1, before));
+  return trouble === undefined && done >= Math.max(1, before);
 }
 
 /** Opens the verifier for this request. Rejects with {AttestError} LEDGER_* */

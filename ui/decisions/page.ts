@@ -23,7 +23,7 @@ export async function decisionPage(site: Site, visit: Visit, explaining: Explain
     approversSection(view),
     findingsSections(view, findings),
     await diffSection(view),
-    rulesSection(view, findings),
+    own.proof.fault === undefined ? rulesSection(view, findings) : undefined,
     evidenceSection(view),
     await proofSection(view),
   ];

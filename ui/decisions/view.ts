@@ -45,7 +45,8 @@ export async function viewOf(
     ? Promise.resolve(NOTHING_TO_EXPLAIN)
     : explaining.ask(indexed.digest, () => question);
   const status = await statusOf(site, own);
-  const isCheck = decision.phase === 'check' && environment !== undefined;
+  // A record that does not verify belongs to no change, even if it names the set of one.
+  const isCheck = decision.phase === 'check' && environment !== undefined && own.proof.fault === undefined;
   const answer = await within(WAIT_MS, explained);
   const later = status.by !== own ? status.by : isCheck ? await laterCheck(site, own) : undefined;
   const isSettled = status.by === own && decision.verdict === 'deny' && later?.decision.verdict === 'allow';

@@ -13,7 +13,7 @@ type DiffSite = Pick<Site, 'place' | 'changes'>;
 
 const FILE = import.meta.url.endsWith('.ts') ? './diff_worker.ts' : './diff_worker.js';
 /** Sets of up to this many objects are compared in a few milliseconds, so they need no thread. */
-const FEW = 100;
+const FEW = 50;
 const NO_RECORD = 'its record cannot be read';
 
 let thread: ReadingThread<Comparison, Diff> | undefined;
@@ -56,7 +56,11 @@ async function sideOf({ changes }: DiffSite, decision: DecisionPredicate): Promi
   return { decision, bundled: await changes.objectsOf({ environment, set: decision.set.digest.sha256 }) };
 }
 
-const isSmall = ({ decision: { set } }: Side): boolean => !isLarge(set) && set.objects.length <= FEW;
+/** A single definition of a custom kind can have tens of thousands of lines. */
+const isSmall = ({ decision: { set } }: Side): boolean =>
+  !isLarge(set) &&
+  set.objects.length <= FEW &&
+  !set.objects.some(({ id }) => id.includes('/CustomResourceDefinition/'));
 
 async function compared(comparison: Comparison): Promise<Diff> {
   const { state, now, before = now } = comparison;

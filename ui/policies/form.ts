@@ -91,11 +91,11 @@ export function formPart({ site, visitor, catalogue, values }: FormView): Part {
               'Rego to add',
               html`One module: a native rule, or Conftest rules in <code>package main</code>. Its rules deny.`,
             ),
-            value: values.get('rego') || values.get('file') || '',
+            value: values.get('file') || values.get('rego') || '',
           },
           8,
         ),
-        html`<label class="field"><span>Or a file of Rego</span><input type="file" name="file" accept=".rego"></label>`,
+        html`<label class="field"><span>Or a file, which replaces that text</span><input type="file" name="file" accept=".rego"></label>`,
       ]
     : html`<p class="field quiet">Only administrators can replay their own Rego here.</p>`;
   return html`<form class="policy-form" method="post" action="${REPLAY}" enctype="multipart/form-data">${[

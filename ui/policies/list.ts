@@ -34,7 +34,7 @@ import { countCell, DAYS, lackPart, modeCell, periodOf, replayAddress, severityC
 
 interface Row extends Pick<Counted, 'denied' | 'warned' | 'waived'> {
   readonly rule: Described;
-  /** The decisions of each day in which the rule fired. */
+  /** The decisions in which the rule fired, for each five days. */
   readonly trend: readonly number[];
 }
 
@@ -43,6 +43,7 @@ const MOST_COLUMNS = 4;
 
 function rowsOf(site: Site, scope: Scope, catalogue: Catalogue): readonly Row[] {
   const { dates, from } = periodOf(site.host.now());
+  const stretches = [...Map.groupBy(dates, (_, index) => Math.floor(index / 5)).values()];
   const counted = Map.groupBy(
     site.records.count({ scope, from }, ['rule', 'day']),
     ({ keys }) => keys.rule ?? '',
@@ -59,7 +60,9 @@ function rowsOf(site: Site, scope: Scope, catalogue: Catalogue): readonly Row[] 
       denied: sum(({ denied, errors }) => denied + errors),
       warned: sum(({ warned }) => warned),
       waived: sum(({ waived }) => waived),
-      trend: dates.map((date) => days.find(({ keys }) => keys.day === date)?.decisions ?? 0),
+      trend: stretches.map((own) =>
+        sum(({ keys, decisions }) => (own.includes(keys.day ?? '') ? decisions : 0)),
+      ),
     };
   });
   return rows.sort(
@@ -159,10 +162,10 @@ export async function policiesPage(
   const hasFired = ({ trend }: Row): boolean => trend.some((count) => count > 0);
   const [fired, quiet] = [rows.filter(hasFired), rows.filter((row) => !hasFired(row))];
   const csv = withQuery(ADDRESSES.policies(), { environment, format: 'csv' });
-  const applying = `${plural(catalogue.rules.length, 'rule')} ${catalogue.rules.length === 1 ? 'applies' : 'apply'}`;
+  const all = plural(rows.length, 'rule');
   const title = isCounted(site)
-    ? `${applying}, and ${fired.length === 0 ? 'none' : fired.length} fired in ${DAYS} days`
-    : `${applying}; the ledger is still being counted`;
+    ? `${fired.length === 0 ? 'None' : fired.length} of ${all} fired in ${DAYS} days`
+    : `${all}; the ledger is still being counted`;
   const tabs = [undefined, ...whole.environments.map(({ name }) => name)].map((name) => ({
     text: name ?? 'All environments',
     href: withQuery(ADDRESSES.policies(), { environment: name }),

@@ -138,9 +138,7 @@ function regoIn(form: URLSearchParams, visitor: Visitor): string | undefined {
       'only administrators may replay their own Rego',
       'run countersign replay --policy with a copy of the records',
     );
-  if (pasted !== undefined && uploaded !== undefined)
-    throw refused('Rego is both pasted and uploaded', 'use one of the two fields');
-  return pasted ?? uploaded;
+  return uploaded ?? pasted;
 }
 
 function parametersIn(form: URLSearchParams, { installation }: Site): Readonly<Record<string, unknown>> {

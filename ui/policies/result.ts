@@ -5,7 +5,6 @@ import { commandLine } from '../../pages/escape/shell.ts';
 import {
   capitalised,
   commandPart,
-  fold,
   headline,
   html,
   listed,
@@ -126,7 +125,7 @@ function headOf({ proposal: { environment, summary, caveats } }: Started, answer
             missing + notes.length > 0 ? 'warn' : 'allow',
             `It would have denied nothing more in ${plural(replayed, 'decision')}`,
           );
-  const lead = html`${environment.name} in the last ${DAYS} days, with ${summary.length === 0 ? 'the policies of today' : listed(summary)}.${[
+  const lead = html`These are the last ${DAYS} days of ${environment.name}, with ${summary.length === 0 ? 'the policies of today' : listed(summary)}.${[
     allowed.length === 0
       ? undefined
       : ` It would also have allowed ${plural(allowed.length, 'denied decision')}.`,
@@ -273,11 +272,7 @@ function commandSection(view: Omit<FormView, 'values'>, started: Started, { adde
       : html`<div><p>Add these parameters to the entries of their rules under <code>policies</code>:</p>${yaml({ parameters: ownParameters })}</div>`;
   return section(
     'The same in a terminal',
-    'The command also comments on merge requests.',
-    fold(
-      html`<span>The command, and the Project that it needs</span>`,
-      html`<div class="stack inside"><div><p>Copy <code>countersign.yaml</code> to <code>proposed.yaml</code> in the same folder. In the environment ${name}, replace <code>packs</code>, <code>enforce</code>, <code>failOn</code> and <code>rules</code> by:</p>${yaml(keys)}</div>${own}<div><p>${rego === undefined ? 'Then' : html`Save your Rego as <code>${REGO_FILE}</code>. Then`} run:</p>${commandPart(commandOf(view, started))}</div></div>`,
-      true,
-    ),
+    'With --comment, the command also writes its result into a merge request.',
+    html`<div class="stack"><div><p>Copy <code>countersign.yaml</code> to <code>proposed.yaml</code> in the same folder. In the environment ${name}, replace <code>packs</code>, <code>enforce</code>, <code>failOn</code> and <code>rules</code> by:</p>${yaml(keys)}</div>${own}<div><p>${rego === undefined ? 'Then' : html`Save your Rego as <code>${REGO_FILE}</code>. Then`} run:</p>${commandPart(commandOf(view, started))}</div></div>`,
   );
 }

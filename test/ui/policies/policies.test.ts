@@ -72,7 +72,7 @@ describe('the list of rules', () => {
 
   it('works without a Project, and says that a replay needs one', async () => {
     const bare = await openWorld();
-    expect(titleOf(await bare.get('/ui/policies'))).toMatch(/^\d+ rules apply, and none fired in 30 days$/);
+    expect(titleOf(await bare.get('/ui/policies'))).toMatch(/^None of \d+ rules fired in 30 days$/);
     expect(wordsOf(await bare.get('/ui/policies/replay'))).toContain('A replay needs a Project');
     await bare.close();
   });
@@ -117,7 +117,7 @@ describe('a proposed change', () => {
   it('changes only the chosen environment, and its page loads itself again while it works', async () => {
     const { proposal, working } = await proposed({
       pack: 'baseline@2',
-      rule: 'images.digest',
+      rule: 'images.latest',
       'fail-on': 'low',
       parameters: 'images.registry: {registries: [b.example]}',
     });
@@ -126,7 +126,7 @@ describe('a proposed change', () => {
         name: 'staging',
         tier: 'staging',
         failOn: 'low',
-        rules: { 'images.digest': 'deny' },
+        rules: { 'images.latest': 'deny' },
         packs: [
           {
             name: 'baseline',
@@ -178,7 +178,6 @@ describe('a proposed change', () => {
     [{ rule: 'pod.sysctls' }, 'Also choose a pack that has it'],
     [{ pack: '../x@1' }, 'must be one of'],
     [{ parameters: '[' }, 'The parameters cannot be read'],
-    [{ rego: 'a', file: 'b' }, 'both pasted and uploaded'],
     [{ rego: 'a'.repeat(300_000) }, 'larger than 256 KiB'],
   ])('shows the form again for bad input %#', async (form, text) => {
     const page = await world.post({ environment: 'staging', ...form });
