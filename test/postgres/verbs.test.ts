@@ -62,6 +62,14 @@ suite('a Project whose ledger is in PostgreSQL', () => {
     expect((await run('records', 'verify', '--trust', at('state/trust.json'))).exit).toBe(0);
   }, 60_000);
 
+  it('is counted by status', async () => {
+    const { exit, out } = await run('status', '--format', 'json');
+    const { incomplete, environments, organisation } = JSON.parse(out);
+    expect([exit, incomplete]).toEqual([0, []]);
+    expect(environments).toMatchObject([{ name: 'test', denied: 1 }]);
+    expect(organisation.teams).toMatchObject([{ name: 'shop', decisions: 2, denied: 1 }]);
+  });
+
   it('is replayed from, and each record is verified', async () => {
     expect(await run('replay', ...SPAN)).toEqual({
       exit: 0,

@@ -46,7 +46,7 @@ function tablesOf(
 ): Readonly<Record<TableName, () => Table>> {
   const { trend } = overview;
   const owners = (by: Dimension) => () =>
-    ownersTable(ownersOf(records, overview, { ...request, by }), { ...request, by, trend });
+    ownersTable(ownersOf(records, overview, { ...request, by }), { ...request, by, overview });
   return {
     environments: () => environmentsTable(overview.environments, request),
     trend: () => trendTable(trend, request),

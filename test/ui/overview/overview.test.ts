@@ -342,6 +342,12 @@ describe('health', () => {
     expect([health.state, attention[0]?.state]).toEqual(['unknown', 'unknown']);
   });
 
+  it('leads the headline when a part fails', async () => {
+    expect((await summaryOf(failing)).headline).toBe(
+      'The guard has a fault, and 2 more things need attention',
+    );
+  });
+
   it('warns of a recent gap in the guard', async () => {
     const time = NOW.toISOString();
     const gap = gapStatement({ time, cause: 'off', from: time, to: time, environments: ['production'] });

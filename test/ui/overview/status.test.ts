@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { generateKeyPair } from '../../../attest/index.ts';
 import { countersign } from '../../cli/world.ts';
 import { NOW, testSources } from '../site.ts';
 
@@ -62,6 +63,33 @@ Health
       exit: 0,
       out: expect.stringMatching(/^Nothing has been decided yet\n {2}set up +countersign init\n/),
     });
+  });
+
+  it('names the team by the label in the inputs that a check has kept', async () => {
+    const at = (name: string): string => join(folder, 'labelled', name);
+    mkdirSync(at('.'), { recursive: true });
+    writeFileSync(at('key.pem'), generateKeyPair().privateKeyPem, { mode: 0o600 });
+    writeFileSync(
+      at('map.yaml'),
+      'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop, labels: {team: payments}}\n',
+    );
+    const state = ['--state', at('state')];
+    await countersign(
+      [
+        'check',
+        at('map.yaml'),
+        '--pack',
+        'baseline',
+        '--record',
+        at('record.json'),
+        '--key',
+        at('key.pem'),
+        ...state,
+      ],
+      { now: () => NOW },
+    );
+    const { organisation } = JSON.parse((await status(...state, '--format', 'json')).out);
+    expect(organisation.teams).toMatchObject([{ name: 'payments', decisions: 1 }]);
   });
 
   it.each([

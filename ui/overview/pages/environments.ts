@@ -47,7 +47,7 @@ export function environmentsPart({ environments, incomplete }: Overview, request
     sum(environments.map(({ changes }) => changes?.[list].length ?? 0));
   const csv = csvAddress('environments', request);
   const columns = () =>
-    html`<div class="ov-places"><div>${environments.map((one) => placePart(one, request, isWhole))}</div></div><p class="csv"><a href="${csv}" download aria-label="Environments as CSV">Download as CSV</a></p>`;
+    html`<div class="ov-places"><div>${environments.map((one) => placePart(one, request, isWhole))}</div></div><p class="csv"><a href="${csv}" download aria-label="Download as CSV: Environments">Download as CSV</a></p>`;
   return section(
     plural(environments.length, 'environment'),
     isWhole
@@ -101,11 +101,15 @@ const waitingPart = (environment: string, { waiting }: EnvironmentChanges, now: 
     ADDRESSES.approvals(),
   );
 
+/** The name of a change ends with its version. Versions stand at the right, so that the eye can compare environments. */
+function runningLine(environment: string, change: NamedChange): Html {
+  const [, name = change.name, version] = /^(.+) (\S+)$/s.exec(change.name) ?? [];
+  const stage = change.stage === 'applied' ? undefined : html`<small>${change.stage}</small>`;
+  return html`${changeLink(environment, { ...change, name })}<span class="ov-version">${version}</span>${stage}`;
+}
+
 const runningPart = (environment: string, { running }: EnvironmentChanges): Html | undefined =>
   listPart(
-    running.map(
-      (change) =>
-        html`${changeLink(environment, change)}<span class="quiet">${change.stage === 'applied' ? change.team : change.stage}</span>`,
-    ),
+    running.map((change) => runningLine(environment, change)),
     ADDRESSES.deployments(environment),
   );

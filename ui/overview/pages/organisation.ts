@@ -75,7 +75,7 @@ export async function organisationPage(site: Site, summaries: Summaries, visit: 
     current: Value,
     text: (value: Value) => string,
   ): Html =>
-    html`<span class="quiet">${label}</span>${tabsPart(
+    html`<div><b>${label}</b>${tabsPart(
       label,
       values.map(
         (value): Link => ({
@@ -84,7 +84,7 @@ export async function organisationPage(site: Site, summaries: Summaries, visit: 
           isCurrent: value === current,
         }),
       ),
-    )}`;
+    )}</div>`;
   const health = mark(
     MARKS[overview.health.state],
     html`<a href="${ADDRESSES.overview({ environment })}#health">${healthText(overview.health)}</a>`,
@@ -94,7 +94,7 @@ export async function organisationPage(site: Site, summaries: Summaries, visit: 
     headline({
       above: narrowedPart(request, address({ environment: undefined })),
       title: isWhole ? deniedText(owners, by, request) : `Denials by ${by}, as far as they are known`,
-      lead: html`${isWhole ? 'In all' : 'So far'}, ${total('denied').toLocaleString('en-US')} of ${plural(total('decisions'), 'decision')} denied. ${health}${incompletePart(overview)}`,
+      lead: html`${isWhole ? 'The records have' : 'The records read so far have'} ${plural(total('denied'), 'denial')} among ${plural(total('decisions'), 'decision')}. ${health}${incompletePart(overview)}`,
       below: viewsPart('organisation', request),
     }),
     rulesPart(rulesOf(site.records, request.scope, request.days), total('denied'), request),
@@ -105,10 +105,7 @@ export async function organisationPage(site: Site, summaries: Summaries, visit: 
             'No decision was found in these days. Choose a longer time, or record a check:',
             'countersign check . --application NAME --record record.json',
           )
-        : sheetPart(
-            ownersTable(rows, { ...request, by, trend: overview.trend }),
-            csvAddress(`${by}s`, request),
-          ),
+        : sheetPart(ownersTable(rows, { ...request, by, overview }), csvAddress(`${by}s`, request)),
       next,
     ]),
   ];
@@ -131,6 +128,6 @@ function rulesPart(rules: readonly RuleRow[], denials: number, request: Overview
       html`<code>${first.id}</code> is behind ${first.denied.toLocaleString('en-US')} of ${plural(denials, 'denial')}.`,
       rules.length > MOST_RULES ? morePart(ADDRESSES.policies(), 'See all rules') : undefined,
     ],
-    sheetPart(rulesTable(rules.slice(0, MOST_RULES), request), csvAddress('rules', request)),
+    sheetPart(rulesTable(rules.slice(0, MOST_RULES), request, denials), csvAddress('rules', request)),
   );
 }

@@ -28,7 +28,7 @@ import { exceptionsText, noExceptionsPart } from './exceptions.ts';
 import { deniedText, healthText } from './organisation.ts';
 import { morePart, narrowedPart, sheetPart, viewsPart } from './parts.ts';
 
-const [MOST_ATTENTION, MOST_EXCEPTIONS, MOST_TEAMS] = [6, 5, 8];
+const [MOST_ATTENTION, MOST_EXCEPTIONS, MOST_TEAMS] = [5, 5, 8];
 
 export async function overviewPage(site: Site, summaries: Summaries, visit: Visit): Promise<Reply> {
   const request = requestOf(site, visit);
@@ -39,7 +39,7 @@ export async function overviewPage(site: Site, summaries: Summaries, visit: Visi
       above: narrowedPart(request, ADDRESSES.overview()),
       title: overview.headline,
       lead: leadOf(overview),
-      below: [attentionPart(overview.attention), viewsPart('overview', request)],
+      below: [attentionPart(overview), viewsPart('overview', request)],
     }),
     environmentsPart(overview, request),
     trendPart(overview, request),
@@ -50,20 +50,26 @@ export async function overviewPage(site: Site, summaries: Summaries, visit: Visi
   return { kind: 'page', title: 'Overview', current: 'overview', main, isLive: true };
 }
 
-function leadOf({ attention, hasDecisions, health }: Overview): Part {
-  const guard = html`<a href="#health">${healthText(health)}</a>.`;
-  if (attention.length > 0) return guard;
+const linePart = ({ state, text, href }: Attention): Html =>
+  mark(MARKS[state], html`<a href="${href}">${text}</a>`);
+
+function leadOf({ attention: [first], hasDecisions }: Overview): Part {
+  if (first !== undefined) return linePart(first);
   return hasDecisions
-    ? html`No change waits, and no exception ends within 7 days. ${guard}`
-    : html`Each recorded check and each admission appears here within seconds. ${guard}`;
+    ? 'No change waits, and no exception ends within 7 days.'
+    : 'Each recorded check and each admission appears here within seconds.';
 }
 
-function attentionPart(attention: readonly Attention[]): Part {
-  if (attention.length === 0) return undefined;
-  const list = (items: readonly Attention[]): Html =>
-    html`<ul>${items.map(({ state, text, href }) => html`<li>${mark(MARKS[state], html`<a href="${href}">${text}</a>`)}</li>`)}</ul>`;
-  const rest = attention.slice(MOST_ATTENTION);
-  return html`<div class="ov-attention">${list(attention.slice(0, MOST_ATTENTION))}${rest.length === 0 ? undefined : fold(`${rest.length} more`, list(rest))}</div>`;
+/** The lines below the lead. A guard that is not healthy has lines of its own among them. */
+function attentionPart({ attention, health }: Overview): Part {
+  const lines = attention.slice(1).map(linePart);
+  const [shown, rest] = [lines.slice(0, MOST_ATTENTION), lines.slice(MOST_ATTENTION)];
+  if (health.state === 'good') shown.push(mark('allow', html`<a href="#health">${healthText(health)}.</a>`));
+  const list = (items: readonly Html[]): Html =>
+    html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
+  return shown.length === 0
+    ? undefined
+    : html`<div class="ov-attention">${list(shown)}${rest.length === 0 ? undefined : fold(`${rest.length} more`, list(rest))}</div>`;
 }
 
 function trendPart({ trend, hasDecisions, incomplete }: Overview, request: OverviewRequest): Html {
@@ -124,7 +130,7 @@ function healthPart({ health }: Overview, request: OverviewRequest): Html {
 
 function teamsPart(
   teams: readonly OwnerRow[],
-  { trend, incomplete }: Overview,
+  overview: Overview,
   request: OverviewRequest,
 ): Part {
   if (teams.length === 0) return undefined;
@@ -132,12 +138,14 @@ function teamsPart(
   return section(
     'Teams',
     [
-      incomplete.length === 0 ? `${deniedText(teams, 'team', request)}.` : 'The numbers may be too low.',
+      overview.incomplete.length === 0
+        ? `${deniedText(teams, 'team', request)}.`
+        : 'The numbers may be too low.',
       morePart(ADDRESSES.organisation({ environment, days }), 'See all projects'),
       morePart(ADDRESSES.organisation({ by: 'team', environment, days }), 'See all teams'),
     ],
     sheetPart(
-      ownersTable(teams.slice(0, MOST_TEAMS), { ...request, by: 'team', trend }),
+      ownersTable(teams.slice(0, MOST_TEAMS), { ...request, by: 'team', overview }),
       csvAddress('teams', request),
     ),
   );

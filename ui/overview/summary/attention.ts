@@ -50,7 +50,12 @@ export function headlineOf(
   attention: readonly Attention[],
   { health, hasDecisions }: Pick<Overview, 'health' | 'hasDecisions'>,
 ): string {
-  if (attention.length > 0) return `${counted(attention.length, 'thing needs', 'things need')} attention`;
+  const [first, ...others] = attention;
+  if (first?.state === 'failing')
+    return others.length === 0
+      ? 'The guard has a fault'
+      : `The guard has a fault, and ${counted(others.length, 'more thing needs', 'more things need')} attention`;
+  if (first !== undefined) return `${counted(attention.length, 'thing needs', 'things need')} attention`;
   if (!hasDecisions) return 'Nothing has been decided yet';
   return health.state === 'good' ? 'Nothing needs attention' : 'Nothing in the records needs attention';
 }
@@ -64,7 +69,7 @@ const ofHealth = ({ checks }: Health): readonly Attention[] =>
 
 const ofDrift = ({ name, drift }: EnvironmentState): readonly Attention[] =>
   drift?.state === 'differs'
-    ? [{ state: 'warning', text: `In ${name}: ${drift.text}`, href: ADDRESSES.deployments(name) }]
+    ? [{ state: 'warning', text: `In ${name}: ${drift.text}`, href: ADDRESSES.workloads(name) }]
     : [];
 
 function ofExceptions(exceptions: readonly OpenException[], { now, scope }: Question): readonly Attention[] {

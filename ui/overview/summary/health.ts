@@ -32,7 +32,9 @@ export async function healthOf(site: Site, question: Question): Promise<Health> 
 
 async function ofServer({ server }: Site): Promise<readonly HealthCheck[]> {
   try {
-    return (await server?.health()) ?? [NOT_ASKED];
+    const checks = (await server?.health()) ?? [NOT_ASKED];
+    if (checks.length === 0) throw new Error('its report is empty');
+    return checks;
   } catch (error) {
     return [
       {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The decisions of some days by project, team, group and rule.
 import { bytewise } from '../../../engine/decide/finding.ts';
+import { APPROVAL_RULE } from '../../../engine/people/approval.ts';
 import type { Dimension, Overview, OwnerRow, RuleRow } from '../../../reports/summary/summary.ts';
 import { member } from '../../records/index.ts';
 import type { Counted, RecordIndex, Scope } from '../../site/index.ts';
@@ -33,6 +34,7 @@ export function ownersOf(
     .map((name): OwnerRow => {
       const { decisions = 0, denied = 0 } = totals.get(name)?.[0] ?? {};
       const [rule] = (rules.get(name) ?? [])
+        .filter(isAboutObjects)
         .map((one) => ({ id: one.keys.rule ?? '', denied: one.denied }))
         .sort(byDenials);
       return {
@@ -54,6 +56,9 @@ export function ownersOf(
 export const byName = ({ name: a }: OwnerRow, { name: b }: OwnerRow): number =>
   a === undefined || b === undefined ? Number(a === undefined) - Number(b === undefined) : bytewise(a, b);
 
+/** A denied change lacks its approvals too, but that is never the cause of a denial. */
+const isAboutObjects = ({ keys }: Counted): boolean => keys.rule !== APPROVAL_RULE;
+
 type Denying = Pick<RuleRow, 'id' | 'denied'>;
 
 const byDenials = (a: Denying, b: Denying): number => b.denied - a.denied || bytewise(a.id, b.id);
@@ -67,7 +72,7 @@ export function rulesOf(records: RecordIndex, scope: Scope, days: Days): readonl
   const projects = Map.groupBy(inProjects, ({ keys }) => keys.rule);
   return records
     .count(filter, ['rule'])
-    .filter(({ denied, waived }) => denied + waived > 0)
+    .filter((one) => isAboutObjects(one) && one.denied + one.waived > 0)
     .map(({ keys: { rule: id = '' }, denied, waived }) => ({
       id,
       denied,

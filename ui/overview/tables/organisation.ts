@@ -9,19 +9,31 @@ import {
   type Table,
   tableOf,
 } from '../../../pages/parts/index.ts';
-import type { Dimension, OwnerRow, RuleRow, Trend } from '../../../reports/summary/summary.ts';
+import type { Dimension, Overview, OwnerRow, RuleRow } from '../../../reports/summary/summary.ts';
 import { ADDRESSES, type DecisionsQuery, NO_OWNER } from '../../site/index.ts';
 import type { Days } from '../summary/question.ts';
 import { countCell, decisionsAddress, type Frame } from './cells.ts';
 
 export function ownersTable(
   rows: readonly OwnerRow[],
-  { by, days, trend, ...frame }: Frame & { by: Dimension; days: Days; trend: Trend },
+  { by, days, overview, ...frame }: Frame & { by: Dimension; days: Days; overview: Overview },
 ): Table {
   const own = ({ name }: OwnerRow) => ({ [by]: name ?? NO_OWNER });
   const decisions = (row: OwnerRow, query: DecisionsQuery): string =>
     decisionsAddress(frame, { ...own(row), ...query });
-  const { unit, periods } = trend;
+  const { unit, periods } = overview.trend;
+  const waiting = Map.groupBy(
+    overview.environments.flatMap(({ name, changes }) =>
+      (changes?.waiting ?? []).map((change) => ({ environment: name, change })),
+    ),
+    ({ change }) => change[by],
+  );
+  const waitingAddress = (row: OwnerRow): string => {
+    const [only, other] = waiting.get(row.name) ?? [];
+    return only !== undefined && other === undefined
+      ? ADDRESSES.change(only.environment, only.change.set)
+      : decisions(row, { verdict: 'pending' });
+  };
   return tableOf(
     `Decisions by ${by}`,
     [
@@ -43,7 +55,7 @@ export function ownersTable(
       {
         name: 'Waiting',
         isNumber: true,
-        cell: (row) => countCell(row.waiting, decisions(row, { verdict: 'pending' })),
+        cell: (row) => countCell(row.waiting, waitingAddress(row)),
       },
       {
         name: 'Exceptions',
@@ -69,7 +81,12 @@ export function ownersTable(
   );
 }
 
-export const rulesTable = (rows: readonly RuleRow[], { days, ...frame }: Frame & { days: Days }): Table =>
+/** @param denials the number of all denials, for the bars on a page */
+export const rulesTable = (
+  rows: readonly RuleRow[],
+  { days, ...frame }: Frame & { days: Days },
+  denials = 0,
+): Table =>
   tableOf(
     'Denials by rule',
     [
@@ -84,9 +101,9 @@ export const rulesTable = (rows: readonly RuleRow[], { days, ...frame }: Frame &
           countCell(denied, decisionsAddress(frame, { verdict: 'deny', rule: id, ...days })),
       },
       {
-        name: 'Share',
+        name: 'Share of all denials',
         only: 'page',
-        cell: ({ denied }) => ({ text: '', shown: meterPart(denied / (rows[0]?.denied ?? 1)) }),
+        cell: ({ denied }) => ({ text: '', shown: meterPart(denied / denials) }),
       },
       { name: 'In projects', isNumber: true, cell: ({ projects }) => projects },
       { name: 'Waived', isNumber: true, cell: ({ waived }) => waived },

@@ -23,8 +23,8 @@ import { countCell, decisionsAddress, type Frame, MARKS } from './cells.ts';
 
 const DRIFT_MARKS = { same: 'allow', differs: 'warn', unknown: 'error' } as const;
 
-export const driftPart = ({ drift }: EnvironmentState) =>
-  drift && mark(DRIFT_MARKS[drift.state], html`<span>${drift.text}</span>`);
+export const driftPart = ({ name, drift }: EnvironmentState) =>
+  drift && mark(DRIFT_MARKS[drift.state], html`<a href="${ADDRESSES.workloads(name)}">${drift.text}</a>`);
 
 export const deniedAddress = (environment: string, { now }: Frame): string =>
   decisionsAddress({ environment, now }, { verdict: 'deny', ...lastDays(now, 7) });
