@@ -73,22 +73,26 @@ Health
       at('map.yaml'),
       'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: shop, labels: {team: payments}}\n',
     );
-    const state = ['--state', at('state')];
+    writeFileSync(
+      at('countersign.yaml'),
+      'apiVersion: countersign.dev/v1alpha1\nkind: Project\nenvironments: [{name: test, tier: testing, packs: [{name: baseline}]}]\nledger: {directory: state}\n',
+    );
+    const project = ['--project', at('countersign.yaml')];
     await countersign(
       [
         'check',
         at('map.yaml'),
-        '--pack',
-        'baseline',
+        '--env',
+        'test',
         '--record',
         at('record.json'),
         '--key',
         at('key.pem'),
-        ...state,
+        ...project,
       ],
       { now: () => NOW },
     );
-    const { organisation } = JSON.parse((await status(...state, '--format', 'json')).out);
+    const { organisation } = JSON.parse((await status(...project, '--format', 'json')).out);
     expect(organisation.teams).toMatchObject([{ name: 'payments', decisions: 1 }]);
   });
 

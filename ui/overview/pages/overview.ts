@@ -128,11 +128,7 @@ function healthPart({ health }: Overview, request: OverviewRequest): Html {
   return html`<div id="health">${section(healthText(health), sentence, sheetPart(healthTable(health), csvAddress('health', request)))}</div>`;
 }
 
-function teamsPart(
-  teams: readonly OwnerRow[],
-  overview: Overview,
-  request: OverviewRequest,
-): Part {
+function teamsPart(teams: readonly OwnerRow[], overview: Overview, request: OverviewRequest): Part {
   if (teams.length === 0) return undefined;
   const { environment, count: days } = request;
   return section(
