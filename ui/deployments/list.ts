@@ -112,16 +112,17 @@ async function topOf(listing: Listing): Promise<Part> {
   const about = (one: Change): Part =>
     html`${changeLink(one)}${environment === undefined ? ` in ${one.environment}` : ''}`;
   const [oldest] = waiting;
+  const isNewest = (stage ?? query.before) === undefined;
   if (oldest !== undefined) {
     const all = html` <a href="${addressOf(listing, { stage: 'waiting' })}">Show all that wait.</a>`;
-    const lead = html`${about(oldest)} has waited since ${timePart(oldest.since)}. ${oldest.note}${ablePart(oldest, visit.visitor)}${waiting.length > 1 ? all : undefined}`;
+    const other = isNewest ? changes.find((one) => isBlocked(one) && one.stage !== 'waiting') : undefined;
+    const lead = html`${about(oldest)} has waited since ${timePart(oldest.since)}. ${oldest.note}${ablePart(oldest, visit.visitor)}${waiting.length > 1 ? all : undefined}${other && html` ${about(other)} is blocked too.`}`;
     return headline({
       ...top,
       title: `${plural(waiting.length, 'change')} ${waiting.length === 1 ? 'waits' : 'wait'} for approval`,
       lead,
     });
   }
-  const isNewest = (stage ?? query.before) === undefined;
   const shown = isNewest ? (changes.find(isBlocked) ?? changes[0]) : undefined;
   if (shown === undefined)
     return headline({
