@@ -6,25 +6,31 @@ import { codeOf } from '../../project/cause.ts';
 import { failureEvent, failureOf, type Log } from '../../webhook/log.ts';
 import type { FromThread, JobFailure, Outcome, Runner } from './job.ts';
 
-const HEAP_MIB = 512;
+const MEMORY_MIB = 384;
+/** At its own limit, V8 sometimes aborts the whole process instead of the thread. So that limit is higher, and the thread is measured. */
+const SPARE_MIB = 256;
+const YOUNG_MIB = 24;
 const MIB = 1024 * 1024;
-const MEASURE_EVERY_MS = 500;
+const MEASURE_EVERY_MS = 50;
 
 const STOPPED: JobFailure = { code: 'JOB_STOPPED', message: 'the work ended without an answer' };
 
 /**
  * Runs the worker file once for each question. The thread inherits the environment, which holds the credentials of a database.
- * @param heapMib the limit for its objects, and again for its buffers
+ * @param memoryMib the limit for its objects and buffers together
  */
 export function inThread<Question, Answer>(
   file: URL,
   log: Log,
-  heapMib = HEAP_MIB,
+  memoryMib = MEMORY_MIB,
 ): Runner<Question, Answer> {
-  const exhausted = { code: 'JOB_MEMORY', message: `the work needs more than ${heapMib} MiB of memory` };
+  const exhausted = { code: 'JOB_MEMORY', message: `the work needs more than ${memoryMib} MiB of memory` };
   return async (workerData, { signal, onProgress }) => {
     if (signal.aborted) return { state: 'failed', failure: STOPPED };
-    const resourceLimits = { maxOldGenerationSizeMb: heapMib };
+    const resourceLimits = {
+      maxOldGenerationSizeMb: memoryMib + SPARE_MIB,
+      maxYoungGenerationSizeMb: YOUNG_MIB,
+    };
     const worker = new Worker(file, { workerData, resourceLimits, execArgv: [] });
     const { promise, resolve } = Promise.withResolvers<Outcome<Answer>>();
     const fail = (failure: JobFailure): void => resolve({ state: 'failed', failure });
@@ -45,10 +51,10 @@ export function inThread<Question, Answer>(
     });
     worker.on('exit', stop);
     signal.addEventListener('abort', stop);
-    // The limit of V8 does not count buffers. A thread that has not started yet, or has ended, cannot be measured.
+    // A thread that has not started yet, or has ended, cannot be measured.
     const measuring = setInterval(async () => {
       const heap = await worker.getHeapStatistics().catch(() => undefined);
-      if ((heap?.external_memory ?? 0) > heapMib * MIB) fail(exhausted);
+      if (heap !== undefined && heap.used_heap_size + heap.external_memory > memoryMib * MIB) fail(exhausted);
     }, MEASURE_EVERY_MS);
     try {
       return await promise;
