@@ -42,7 +42,7 @@ export function statusText(summary: Summary, paint: Paint): string {
 
 function firstSteps({ hasDecisions, incomplete, environments }: Summary): readonly Entry[] {
   if (hasDecisions || incomplete.length > 0) return [];
-  const record: Entry = ['record', 'countersign check . --record record.json'];
+  const record: Entry = ['record', 'countersign check . --env NAME --record record.json --key KEY'];
   if (environments.length > 0) return [record];
   return [
     ['set up', 'countersign init'],

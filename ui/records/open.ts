@@ -21,10 +21,12 @@ const EVERY_MS = 1_000;
 const HOLES_EVERY = 300;
 /** How often a pass is tried while another process writes the index. */
 const TRIES = 50;
+/** Up to this many records are read before the index is handed out. */
+const AT_ONCE = 1_000;
 
 /**
- * Opens the index, and follows the ledger until `close`. Resolves once the size of the ledger is known, or why it is not.
- * The records of a large ledger arrive later: see `progress`.
+ * Opens the index, and follows the ledger until `close`. Resolves once the ledger has been read, or has failed.
+ * If many records are new, it resolves at once and they arrive later: see `progress`.
  */
 export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
   const { place, updates, log } = sources;
@@ -46,7 +48,7 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
     }
     const onProgress = (size: number): void => {
       [total, failure] = [size, undefined];
-      begun.resolve();
+      if (size - positionOf(file).indexed > AT_ONCE) begun.resolve();
     };
     const rows = await sources.rows();
     await follow({

@@ -174,8 +174,14 @@ describe('the summary', () => {
 
   it.each<[string, readonly number[], string, number, string]>([
     ['a young ledger by day', [2, 2], 'day', 7, '2 denials in 7 days'],
-    ['a fall against the week before, without today', [14, 9, 8, 7, 0], 'day', 15, 'Denials are down by 66%'],
-    ['an old ledger by week', [200, 8, 1, 1], 'week', 12, 'Denials are up by 100%'],
+    [
+      'a fall against the week before, without today',
+      [14, 13, 12, 11, 10, 9, 9, 9, 8, 8, 8, 8, 7, 7, 1, 1, 0],
+      'day',
+      15,
+      'Denials are down by 66%',
+    ],
+    ['an old ledger by week', [200, 8, 1, 1], 'week', 12, 'Denials are up from 1 to 2'],
     ['a ledger that has gone quiet', [200], 'week', 12, 'No decisions in 12 weeks'],
   ])('charts %s', async (_, days, unit, periods, finding) => {
     const { trend } = await summaryOf(

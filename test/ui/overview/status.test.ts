@@ -75,10 +75,10 @@ Health
     );
     writeFileSync(
       at('countersign.yaml'),
-      'apiVersion: countersign.dev/v1alpha1\nkind: Project\nenvironments: [{name: test, tier: testing, packs: [{name: baseline}]}]\nledger: {directory: state}\n',
+      'apiVersion: countersign.dev/v1alpha1\nkind: Project\nenvironments: [{name: test, tier: testing, namespaces: [shop], packs: [{name: baseline, parameters: {images.registry: {registries: [r.example]}}}]}]\nledger: {directory: state}\n',
     );
     const project = ['--project', at('countersign.yaml')];
-    await countersign(
+    const checked = await countersign(
       [
         'check',
         at('map.yaml'),
@@ -92,6 +92,7 @@ Health
       ],
       { now: () => NOW },
     );
+    expect(checked).toMatchObject({ exit: 0 });
     const { organisation } = JSON.parse((await status(...project, '--format', 'json')).out);
     expect(organisation.teams).toMatchObject([{ name: 'payments', decisions: 1 }]);
   });

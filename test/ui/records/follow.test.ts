@@ -54,6 +54,12 @@ describe('the index', () => {
     expect([await announced, namesIn(index)]).toEqual(['records', ['first']]);
   });
 
+  it('has read a small ledger by the time it is open', async () => {
+    const index = await openRecordIndex(await sourcesWith([{}]));
+    closing.push(index);
+    expect(index.progress()).toEqual({ done: 1, total: 1 });
+  });
+
   it('announces nothing while nothing changes', async () => {
     const sources = await sourcesWith([{}]);
     const index = await indexOf(sources);

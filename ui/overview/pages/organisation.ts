@@ -103,7 +103,7 @@ export async function organisationPage(site: Site, summaries: Summaries, visit: 
       rows.length === 0
         ? emptyPart(
             'No decision was found in these days. Choose a longer time, or record a check:',
-            'countersign check . --application NAME --record record.json',
+            'countersign check . --application NAME --env NAME --record record.json --key KEY',
           )
         : sheetPart(ownersTable(rows, { ...request, by, overview }), csvAddress(`${by}s`, request)),
       next,

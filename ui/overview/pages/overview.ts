@@ -79,7 +79,7 @@ function trendPart({ trend, hasDecisions, incomplete }: Overview, request: Overv
       'Denials and waivers are charted here by day, and later by week.',
       emptyPart(
         'Record a check, or send admissions to this server:',
-        'countersign check . --record record.json',
+        'countersign check . --env NAME --record record.json --key KEY',
       ),
     );
   const { unit, periods, finding, text } = trend;
@@ -124,7 +124,7 @@ function exceptionsPart(overview: Overview, request: OverviewRequest): Html {
 
 function healthPart({ health }: Overview, request: OverviewRequest): Html {
   const good = health.checks.filter(({ state }) => state === 'good').length;
-  const sentence = `${good} of ${plural(health.checks.length, 'part')} ${good === 1 ? 'works' : 'work'} as expected.${request.isAdministrator ? '' : ' Administrators see the details.'}`;
+  const sentence = `${plural(health.checks.length, 'part')} checked, ${good} in order.${request.isAdministrator ? '' : ' Administrators see the details.'}`;
   return html`<div id="health">${section(healthText(health), sentence, sheetPart(healthTable(health), csvAddress('health', request)))}</div>`;
 }
 

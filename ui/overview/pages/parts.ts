@@ -21,7 +21,7 @@ const PAGE = 50;
 export function viewsPart(current: 'overview' | 'organisation' | 'exceptions', { environment }: Frame): Html {
   const views = [
     ['overview', 'Environments'],
-    ['organisation', 'Projects and teams'],
+    ['organisation', 'Projects'],
     ['exceptions', 'Exceptions'],
   ] as const;
   return tabsPart(

@@ -96,8 +96,8 @@ const USUAL_LAG = 1_000;
 function unreadIn({ records }: Site): readonly string[] {
   const { done, total, trouble } = records.progress();
   if (trouble !== undefined) return ['Some records cannot be read, so lists and counts are incomplete.'];
-  const isBehind = total - done > USUAL_LAG || done < total / 2;
-  return isBehind
+
+  return total - done > USUAL_LAG
     ? [
         `The ledger is still being read (${Math.floor((100 * done) / total)}%), so lists and counts are incomplete.`,
       ]

@@ -58,9 +58,10 @@ function changeIn(days: readonly Counted[], today: number): Pick<Trend, 'finding
   const [before, after] = [week(2, 'denied'), week(1, 'denied')];
   if (before === 0) return undefined;
   const percent = Math.floor((100 * Math.abs(after - before)) / before);
+  // A percentage of a few denials would sound larger than it is.
+  const amount = before < 10 ? `from ${before} to ${after}` : `by ${percent}%`;
   return {
-    finding:
-      percent === 0 ? 'Denials are steady' : `Denials are ${after < before ? 'down' : 'up'} by ${percent}%`,
+    finding: percent === 0 ? 'Denials are steady' : `Denials are ${after < before ? 'down' : 'up'} ${amount}`,
     text: `The 7 days before today had ${plural(after, 'denial')}, after ${before.toLocaleString('en-US')} in the week before. Decisions with a waiver went from ${week(2, 'waived')} to ${week(1, 'waived')}.`,
   };
 }
