@@ -14,7 +14,15 @@ import { type App, createApp } from '../../../ui/server/app.ts';
 import { assetsOf } from '../../../ui/server/assets.ts';
 import { answerPublic } from '../../../ui/server/public.ts';
 import { openSender } from '../../../ui/server/reply.ts';
-import type { Route, SiteAddress, Sources, StreamEvent, Visit } from '../../../ui/site/index.ts';
+import type {
+  Route,
+  Section,
+  Site,
+  SiteAddress,
+  Sources,
+  StreamEvent,
+  Visit,
+} from '../../../ui/site/index.ts';
 import type { LogEvent } from '../../../webhook/log.ts';
 import type { Answer } from '../client.ts';
 import { testSources } from '../site.ts';
@@ -58,24 +66,9 @@ const routesOf = (now: () => Date): readonly Route[] => [
   },
 ];
 
-export type Served = Awaited<ReturnType<typeof serveApp>>;
-
-export async function serveApp() {
-  const base = await testSources();
-  const folder = base.host.homeDirectory;
-  const reader = openYamlReader(base.installation.toolchain);
-  const state: { found: Found | undefined; laterMs: number } = { found: undefined, laterMs: 0 };
-  const env: Record<string, string> = {};
-  const [logs, printed]: [LogEvent[], string[]] = [[], []];
-  const now = (): Date => new Date(Date.now() + state.laterMs);
-  const sources: Sources = {
-    ...base,
-    found: () => state.found,
-    host: { ...base.host, now, env },
-    log: (event) => void logs.push(event),
-  };
-  const site = await openSite(sources);
-  const sections = [{ routes: routesOf(now) }];
+/** Serves sections as the thread of the pages does. */
+export async function serveSite(site: Site, sections: readonly Section[]) {
+  const printed: string[] = [];
   const assets = assetsOf(sections);
   const shared = randomBytes(32);
   let app: App;
@@ -101,13 +94,38 @@ export async function serveApp() {
     });
     return app.oneTimeAddress ?? '';
   };
+  restart();
+  const close = (): void => {
+    server.closeAllConnections();
+    server.close();
+  };
+  return { url, printed, restart, close };
+}
+
+export type Served = Awaited<ReturnType<typeof serveApp>>;
+
+export async function serveApp() {
+  const base = await testSources();
+  const folder = base.host.homeDirectory;
+  const reader = openYamlReader(base.installation.toolchain);
+  const state: { found: Found | undefined; laterMs: number } = { found: undefined, laterMs: 0 };
+  const env: Record<string, string> = {};
+  const logs: LogEvent[] = [];
+  const now = (): Date => new Date(Date.now() + state.laterMs);
+  const sources: Sources = {
+    ...base,
+    found: () => state.found,
+    host: { ...base.host, now, env },
+    log: (event) => void logs.push(event),
+  };
+  const site = await openSite(sources);
+  const { close, ...served } = await serveSite(site, [{ routes: routesOf(now) }]);
   const put = (name: string, content: string | Uint8Array): string => {
     writeFileSync(join(folder, name), content);
     return join(folder, name);
   };
-  restart();
   return {
-    ...{ url, env, logs, printed, restart, put, state },
+    ...{ ...served, env, logs, put, state },
     useProject: (project: string | undefined): void => {
       const file = put('countersign.yaml', `apiVersion: countersign.dev/v1alpha1\nkind: Project\n${project}`);
       state.found = project === undefined ? undefined : findProject(file, reader);
@@ -115,12 +133,11 @@ export async function serveApp() {
     },
     /** Sends headers that `fetch` would replace, such as Host. */
     raw: async (path: string, headers: OutgoingHttpHeaders) => {
-      const [response] = await once(request(url + path, { headers, agent: false }).end(), 'response');
+      const [response] = await once(request(served.url + path, { headers, agent: false }).end(), 'response');
       return { status: response.statusCode, headers: response.headers, text: await text(response) };
     },
     close: async () => {
-      server.closeAllConnections();
-      server.close();
+      close();
       await site.close();
       await base.close();
     },
