@@ -63,12 +63,12 @@ describe('docs/openapi.yaml', () => {
   });
 
   it('holds for allowed, denied and waiting changes, and an approval', async () => {
-    const world = await openWorld();
+    const world = await openWorld({ decision: { daysAgo: 0.1 } });
     opened.push(world);
     const job = { environment: 'production', repository: 'shop/web', requester: 'alice' };
     const records = [
-      decided({ ...job, revision: '2', daysAgo: 3, warned: ['images.digest'] }),
-      decided({ ...job, revision: '3', daysAgo: 2, waived: ['pod.privileged'] }),
+      decided({ ...job, revision: '2', daysAgo: 0.3, warned: ['images.digest'] }),
+      decided({ ...job, revision: '3', daysAgo: 0.2, waived: ['pod.privileged'] }),
       decided({ environment: 'staging', application: '=1+1,"a"', failed: ['pod.privileged'] }),
       decided({ with: { phase: 'admission' } }),
     ];
