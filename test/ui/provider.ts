@@ -15,7 +15,7 @@ export const ISSUER = 'https://login.example.test';
 export const CLIENT_ID = 'countersign';
 
 export interface ProviderSettings {
-  /** The claims of each account. The name of an account is its subject. */
+  /** The claims of each account, by its subject. `email` and `groups` need their scopes; `roles` is in every token. */
   readonly accounts: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** Makes the client a confidential one. */
   readonly secret?: { readonly value: string; readonly method: 'client_secret_basic' | 'client_secret_post' };
@@ -94,7 +94,7 @@ function configurationOf(
     clientAuthMethods: [method],
     jwks: { keys: [key.secret] },
     cookies: { keys: [randomUUID()] },
-    claims: { openid: ['sub'], email: ['email', 'email_verified'], groups: ['groups'] },
+    claims: { openid: ['sub', 'roles'], email: ['email', 'email_verified'], groups: ['groups'] },
     conformIdTokenClaims: false,
     pkce: { required: () => true },
     features: { devInteractions: { enabled: false } },

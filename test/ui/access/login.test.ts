@@ -15,6 +15,7 @@ const HOSTILE = '<b>"eve"</b>';
 const accounts = {
   alice: { email: 'alice@shop.example', groups: ['shop'] },
   carol: { email: 'carol@shop.example', groups: GROUPS },
+  dave: { roles: GROUPS },
   [HOSTILE]: {},
 };
 const person = (name: string): string =>
@@ -246,6 +247,12 @@ describe('a signature', () => {
     });
     expect(verdict).toEqual({ ok: true, issuer: ISSUER, subject: 'carol', payload: statement });
     expect((await client.get('/v1/decisions/1', { authorization: `Bearer ${idToken}` })).status).toBe(401);
+  });
+
+  it('works with a provider that lists 600 roles in every token', async () => {
+    useProject({ ui: 'administrators: [dave]', people: ['carol', 'dave'] });
+    await client.logIn('dave');
+    expect(JSON.parse((await client.post('/ui/sign')).text).file.length).toBeGreaterThan(30_000);
   });
 
   it('and a login never accept the code of each other', async () => {
