@@ -82,12 +82,18 @@ function queriesOf(operation: unknown): readonly (readonly [query: string, statu
   });
 }
 
+/** A value that does not exist, for each parameter of a path. */
+const MISSING: Members = { id: '019ab500-0000-7000-8000-ffffffffffff', entry: 999_999_999 };
+
 /**
  * Asks each route with every described choice and limit, with wrong values, and for its second page. Returns the differences.
  * @param client a visitor who sees everything
- * @param ids ids of decisions that exist
+ * @param existing values that exist, for each parameter of a path
  */
-export async function differencesOf(client: Client, ids: readonly string[]): Promise<readonly string[]> {
+export async function differencesOf(
+  client: Client,
+  existing: Readonly<Record<string, readonly (string | number)[]>>,
+): Promise<readonly string[]> {
   const differences: string[] = [];
   for (const { path, operation } of OPERATIONS) {
     const ask = async (address: string, status: number): Promise<Answer> => {
@@ -99,8 +105,10 @@ export async function differencesOf(client: Client, ids: readonly string[]): Pro
       differences.push(...[...wrong, ...faultsOf(operation, answer)].map((fault) => `${address}: ${fault}`));
       return answer;
     };
-    if (path.includes('{id}')) await ask(path.replace('{id}', '019ab500-0000-7000-8000-ffffffffffff'), 404);
-    for (const address of path.includes('{id}') ? ids.map((id) => path.replace('{id}', id)) : [path])
+    const name = /\{(\w+)\}/.exec(path)?.[1];
+    const filled = (value: unknown): string => path.replace(`{${name}}`, String(value));
+    if (name !== undefined) await ask(filled(MISSING[name]), 404);
+    for (const address of name === undefined ? [path] : (existing[name] ?? []).map(filled))
       for (const [query, status] of [['', 200] as const, ...queriesOf(operation)]) {
         const { text } = await ask(address + query, status);
         const next = query === '?limit=1' ? at(JSON.parse(text), 'next') : undefined;

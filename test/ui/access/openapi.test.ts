@@ -55,7 +55,7 @@ describe('docs/openapi.yaml', () => {
 
   it('holds for an empty ledger without a Project, and for a stranger', async () => {
     const { client, stranger } = await serveEmpty();
-    expect(await differencesOf(client, [])).toEqual([]);
+    expect(await differencesOf(client, {})).toEqual([]);
     for (const { path, operation } of OPERATIONS) {
       const answer = await stranger.send(path);
       expect([path, answer.status, faultsOf(operation, answer)]).toEqual([path, 401, []]);
@@ -77,7 +77,7 @@ describe('docs/openapi.yaml', () => {
     await world.sign(world.change, 'bob', { answer: 'approve', role: 'security' });
     const { client } = await serve(world.site);
     const ids = [world.id, ...records.map((one) => readDecision(one).id)];
-    expect(await differencesOf(client, ids)).toEqual([]);
+    expect(await differencesOf(client, { id: ids, entry: [0] })).toEqual([]);
     const json = async (address: string) => JSON.parse((await client.send(address)).text);
     const statuses = await Promise.all(
       ids.slice(0, 4).map(async (id) => (await json(`/v1/decisions/${id}`)).status),
