@@ -88,6 +88,43 @@ owners:
   # Example: [{apiGroups: [cert-manager.io], resources: [certificates]}]
   resources: []
 
+# The pages, and the API behind them.
+ui:
+  enabled: false
+  # The address in browsers, such as https://countersign.example.com. It requires "login" in the Project.
+  # Empty: the pages answer only inside the pod, for kubectl port-forward.
+  url: ""
+  port: 8080
+  # true: the pods serve plain HTTP, and the Ingress or another proxy ends TLS.
+  behindProxy: false
+  # A Secret of yours of the type kubernetes.io/tls. Empty: the pods use the certificate of the webhook.
+  tlsSecret: ""
+  # A Secret of yours with at least 32 random characters. With it, sessions work on every replica and after a restart.
+  sessionSecret:
+    name: ""
+    key: secret
+  # A Secret of yours with the client secret, if the login provider requires one.
+  loginSecret:
+    name: ""
+    key: client-secret
+  # A ConfigMap of yours with the CA of the login provider, if that is a private one. The server then trusts this CA for all its requests.
+  loginCa:
+    name: ""
+    key: ca.crt
+  # true: the server may read the logs of all pods. It shows a log only to people whom the cluster's RBAC allows to read it.
+  logs: false
+  # The peers that may reach the pages, such as your ingress controller. Empty: everybody.
+  from: []
+  service:
+    type: ClusterIP
+    annotations: {}
+  ingress:
+    enabled: false
+    className: ""
+    # A Secret of yours with the certificate of the Ingress. Empty: the default of its controller.
+    tlsSecret: ""
+    annotations: {}
+
 metrics:
   # A Secret of yours with the bearer token for /metrics. Without a token, /metrics answers only inside the pod.
   tokenSecret:

@@ -76,3 +76,12 @@ networking.k8s.io: [ingresses, networkpolicies]
 {{- end }}
 {{- toYaml $reads }}
 {{- end }}
+
+{{- /* Not empty if other machines can reach the pages. */ -}}
+{{- define "countersign.hasPublicPages" -}}
+{{- if and (.Values.ui).enabled (.Values.ui).url }}true{{ end }}
+{{- end }}
+
+{{- define "countersign.pagesPort" -}}
+{{- int ((.Values.ui).port | default 8080) }}
+{{- end }}

@@ -58,6 +58,24 @@
 {{- if .Values.metrics.tokenSecret.name }}
 - --metrics-token-file=/etc/metrics/token
 {{- end }}
+{{- if (.Values.ui).enabled }}
+{{- with .Values.ui }}
+- --ui-listen={{ empty .url | ternary "127.0.0.1" "0.0.0.0" }}:{{ include "countersign.pagesPort" $ }}
+{{- with .url }}
+- --ui-url={{ . }}
+{{- end }}
+{{- if .behindProxy }}
+- --ui-behind-proxy
+{{- end }}
+{{- if .tlsSecret }}
+- --ui-cert=/etc/ui-tls/tls.crt
+- --ui-key=/etc/ui-tls/tls.key
+{{- end }}
+{{- if (.sessionSecret).name }}
+- --ui-secret-file=/etc/ui-session/secret
+{{- end }}
+{{- end }}
+{{- end }}
 {{- range .Values.extraArgs }}
 - {{ quote . }}
 {{- end }}
@@ -74,6 +92,14 @@
 {{- end }}
 {{- if (.Values.registries).credentialsSecret }}
 - {name: DOCKER_CONFIG, value: /etc/registries}
+{{- end }}
+{{- if (.Values.ui).enabled }}
+{{- if (.Values.ui.loginSecret).name }}
+- {name: COUNTERSIGN_LOGIN_SECRET_FILE, value: /etc/ui-login/secret}
+{{- end }}
+{{- if (.Values.ui.loginCa).name }}
+- {name: NODE_EXTRA_CA_CERTS, value: /etc/ui-ca/ca.crt}
+{{- end }}
 {{- end }}
 {{- range $name, $value := .Values.otel }}
 - {name: {{ $name }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | toJson }}}
@@ -98,6 +124,9 @@
 {{- end }}
 {{- if .Values.metrics.tokenSecret.name }}
 - {name: metrics, mountPath: /etc/metrics, readOnly: true}
+{{- end }}
+{{- range include "countersign.pagesVolumes" . | fromYamlArray }}
+- {name: {{ .name }}, mountPath: /etc/{{ .name }}, readOnly: true}
 {{- end }}
 {{- with .Values.extraVolumeMounts }}
 {{ toYaml . }}
@@ -141,7 +170,32 @@
   secret: {secretName: {{ quote .name }}, items: [{key: {{ quote .key }}, path: token}]}
 {{- end }}
 {{- end }}
+{{- include "countersign.pagesVolumes" . }}
 {{- with .Values.extraVolumes }}
 {{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{- /* The volumes of the pages. Each is mounted at /etc/NAME. */ -}}
+{{- define "countersign.pagesVolumes" }}
+{{- if (.Values.ui).enabled }}
+{{- with .Values.ui }}
+{{- with .tlsSecret }}
+- name: ui-tls
+  secret: {secretName: {{ quote . }}}
+{{- end }}
+{{- if (.sessionSecret).name }}
+- name: ui-session
+  secret: {secretName: {{ quote .sessionSecret.name }}, items: [{key: {{ .sessionSecret.key | default "secret" | quote }}, path: secret}]}
+{{- end }}
+{{- if (.loginSecret).name }}
+- name: ui-login
+  secret: {secretName: {{ quote .loginSecret.name }}, items: [{key: {{ .loginSecret.key | default "client-secret" | quote }}, path: secret}]}
+{{- end }}
+{{- if (.loginCa).name }}
+- name: ui-ca
+  configMap: {name: {{ quote .loginCa.name }}, items: [{key: {{ .loginCa.key | default "ca.crt" | quote }}, path: ca.crt}]}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

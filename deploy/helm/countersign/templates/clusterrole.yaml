@@ -68,6 +68,39 @@ rules:
     resources: [ingressclasses]
     verbs: [list, watch]
   {{- end }}
+  {{- if (.Values.ui).enabled }}
+  # The pages show what runs in each environment.
+  - apiGroups: [""]
+    resources: [namespaces, pods]
+    verbs: [get, list]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [list]
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [list]
+  - apiGroups: [kustomize.toolkit.fluxcd.io]
+    resources: [kustomizations]
+    verbs: [list]
+  - apiGroups: [helm.toolkit.fluxcd.io]
+    resources: [helmreleases]
+    verbs: [list]
+  - apiGroups: [argoproj.io]
+    resources: [applications, rollouts]
+    verbs: [list]
+  # The pages ask whether a visitor may read a log. They never act as that visitor.
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
+  {{- if .Values.ui.logs }}
+  - apiGroups: [""]
+    resources: [pods/log]
+    verbs: [get]
+  {{- end }}
+  {{- end }}
   {{- range (.Values.owners).resources }}
   # These objects own what declared operators write.
   - apiGroups: {{ toJson .apiGroups }}

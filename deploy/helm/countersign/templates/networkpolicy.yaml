@@ -14,6 +14,13 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- if include "countersign.hasPublicPages" . }}
+    - ports: [{protocol: TCP, port: {{ include "countersign.pagesPort" . }}}]
+      {{- with .Values.ui.from }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
   egress:
     {{- with .Values.networkPolicy.egress }}
     - ports: [{protocol: UDP, port: 53}, {protocol: TCP, port: 53}]

@@ -62,6 +62,9 @@ spec:
             {{- include "countersign.env" . | trim | nindent 12 }}
           ports:
             - {name: https, containerPort: 8443}
+            {{- if include "countersign.hasPublicPages" . }}
+            - {name: ui, containerPort: {{ include "countersign.pagesPort" . }}}
+            {{- end }}
           startupProbe:
             httpGet: {path: /healthz, port: https, scheme: HTTPS}
             periodSeconds: 2

@@ -1,0 +1,61 @@
+{{- if include "countersign.hasPublicPages" . }}
+{{- $ui := .Values.ui }}
+# The pages have a Service of their own, so that exposing them never exposes the port for admissions.
+apiVersion: v1
+kind: Service
+metadata:
+  namespace: {{ .Release.Namespace | quote }}
+  name: {{ .Values.name }}-ui
+  labels:
+    {{- include "countersign.selector" . | nindent 4 }}
+  {{- with ($ui.service).annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ ($ui.service).type | default "ClusterIP" }}
+  {{- if gt (int .Values.replicas) 1 }}
+  # A signature ends on the replica where it began.
+  sessionAffinity: ClientIP
+  {{- end }}
+  selector:
+    {{- include "countersign.selector" . | nindent 4 }}
+  ports:
+    {{- if $ui.behindProxy }}
+    - {name: ui, port: 80, targetPort: ui, appProtocol: http}
+    {{- else }}
+    - {name: ui, port: 443, targetPort: ui, appProtocol: https}
+    {{- end }}
+{{- if ($ui.ingress).enabled }}
+{{- $host := (urlParse $ui.url).hostname }}
+{{- $annotations := dict }}
+{{- if not $ui.behindProxy }}{{ $_ := set $annotations "nginx.ingress.kubernetes.io/backend-protocol" "HTTPS" }}{{ end }}
+{{- if gt (int .Values.replicas) 1 }}{{ $_ := set $annotations "nginx.ingress.kubernetes.io/affinity" "cookie" }}{{ end }}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  namespace: {{ .Release.Namespace | quote }}
+  name: {{ .Values.name }}-ui
+  labels:
+    {{- include "countersign.selector" . | nindent 4 }}
+  {{- with mergeOverwrite $annotations ($ui.ingress.annotations | default dict) }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  {{- with $ui.ingress.className }}
+  ingressClassName: {{ quote . }}
+  {{- end }}
+  tls:
+    - hosts: [{{ quote $host }}]
+      {{- with $ui.ingress.tlsSecret }}
+      secretName: {{ quote . }}
+      {{- end }}
+  rules:
+    - host: {{ quote $host }}
+      http:
+        paths:
+          - {path: /, pathType: Prefix, backend: {service: {name: {{ .Values.name }}-ui, port: {name: ui}}}}
+{{- end }}
+{{- end }}
