@@ -5,14 +5,16 @@ import { approvalsSection } from './approvals/index.ts';
 import { complianceSection } from './compliance/index.ts';
 import { decisionsSection } from './decisions/index.ts';
 import { deploymentsSection } from './deployments/index.ts';
+import { ledgerSection } from './ledger/index.ts';
 import { liveSection } from './live/index.ts';
-import { policiesSection } from './policies/index.ts';
 import { overviewSection } from './overview/index.ts';
+import { policiesSection } from './policies/index.ts';
 import type { Section, Site } from './site/index.ts';
 
 // biome-ignore format: one row for each section
 const SECTIONS: readonly ((site: Site) => Section)[] = [
   liveSection,
+  ledgerSection,
   deploymentsSection,
   approvalsSection,
   decisionsSection,

@@ -3,5 +3,6 @@
 // - lookup.ts finds and verifies a record, and status.ts says whether it allows its change now. Page and API both use these two.
 // - page.ts assembles the page from head.ts, way.ts, findings.ts, people.ts, evidence.ts and proof.ts. downloads.ts has its files.
 export { verifiedTable } from './allows.ts';
-export { isCounted } from './lookup.ts';
+export { decisionsTable } from './columns.ts';
+export { isCaughtUp, isCounted } from './lookup.ts';
 export { decisionsSection } from './section.ts';

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+import { isCaughtUp } from '../decisions/index.ts';
+import { type Site, UiError } from '../site/index.ts';
+
+/** Refuses an answer from an incomplete index, because a program would take a missing record for none. @throws {UiError} UI_UNAVAILABLE */
+export async function requireCurrent(site: Pick<Site, 'records'>): Promise<void> {
+  const isCurrent = await isCaughtUp(site);
+  if (site.records.progress().trouble !== undefined)
+    throw new UiError(
+      'UI_UNAVAILABLE',
+      'the ledger cannot be read',
+      'try again; the log of the server has the cause',
+    );
+  if (!isCurrent)
+    throw new UiError('UI_UNAVAILABLE', 'the server is still reading the ledger', 'try again in a minute');
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+// `GET /v1/records`: the columns of the records, the newest first.
+import { type Column, tableOf } from '../../pages/parts/index.ts';
+import {
+  choiceIn,
+  type IndexedRecord,
+  narrowed,
+  numberIn,
+  type RecordFilter,
+  type Reply,
+  type Site,
+  textIn,
+  timeIn,
+  UiError,
+  type Visit,
+  withQuery,
+} from '../site/index.ts';
+import { requireCurrent } from './current.ts';
+
+export const RECORDS_PATH = '/v1/records';
+
+const TEXTS = ['id', 'application', 'project', 'group', 'team', 'requester', 'rule'] as const;
+const PARAMETERS: readonly string[] = [
+  ...TEXTS,
+  ...'environment kind phase verdict set digest from to limit before format'.split(' '),
+];
+
+/** The members of a record in the answer. New columns of the index stay out of the API until they are added here. */
+const MEMBERS = [
+  ...(['entry', 'time', 'kind', 'id', 'phase', 'verdict', 'basis', 'environment', 'application'] as const),
+  ...([
+    'project',
+    'group',
+    'team',
+    'requester',
+    'set',
+    'object',
+    'objects',
+    'failed',
+    'warned',
+    'waived',
+  ] as const),
+  ...(['predicateType', 'digest'] as const),
+];
+
+const listedOf = (record: IndexedRecord) => ({
+  ...record,
+  verdict: record.isPending ? 'pending' : record.verdict,
+});
+type Listed = ReturnType<typeof listedOf>;
+
+const COLUMNS: readonly Column<Listed>[] = MEMBERS.map((name) => ({
+  name,
+  cell: ({ [name]: value }) => (typeof value === 'object' ? value.join(' ') : value),
+}));
+
+export async function listRecords(site: Pick<Site, 'records'>, visit: Visit): Promise<Reply> {
+  const { query, wantsCsv } = visit;
+  const filter = filterOf(visit);
+  const page = {
+    limit: numberIn(query, 'limit', { least: 1, most: 500 }) ?? 50,
+    before: numberIn(query, 'before'),
+  };
+  await requireCurrent(site);
+  const { records, next } = site.records.list(filter, page);
+  const listed = records.map(listedOf);
+  if (wantsCsv) {
+    const link =
+      next === undefined
+        ? {}
+        : { next: withQuery(RECORDS_PATH, { ...Object.fromEntries(query), before: next, format: 'csv' }) };
+    return { kind: 'csv', name: 'records.csv', table: tableOf('Records', COLUMNS, listed), ...link };
+  }
+  const values = listed.map((record) => Object.fromEntries(MEMBERS.map((name) => [name, record[name]])));
+  return { kind: 'json', value: { records: values, next } };
+}
+
+function filterOf({ query, visitor }: Visit): RecordFilter {
+  // Ignoring a misspelt filter would return more than was asked for.
+  const unknown = [...query.keys()].find((name) => !PARAMETERS.includes(name));
+  if (unknown !== undefined)
+    throw new UiError(
+      'UI_REQUEST',
+      `there is no parameter ${JSON.stringify(unknown.slice(0, 60))}`,
+      `use ${PARAMETERS.join(', ')}`,
+    );
+  return {
+    ...Object.fromEntries(TEXTS.map((name) => [name, textIn(query, name)])),
+    scope: narrowed(visitor.scope, textIn(query, 'environment')),
+    kind: choiceIn(query, 'kind', ['decision', 'applied', 'delivery-event', 'other']),
+    phase: choiceIn(query, 'phase', ['check', 'admission', 'audit']),
+    verdict: choiceIn(query, 'verdict', ['allow', 'deny', 'pending', 'error']),
+    set: digestIn(query, 'set'),
+    digest: digestIn(query, 'digest'),
+    from: timeIn(query, 'from', 'start'),
+    to: timeIn(query, 'to', 'end'),
+  };
+}
+
+function digestIn(query: URLSearchParams, name: string): string | undefined {
+  const digest = textIn(query, name)?.replace(/^sha256:/, '');
+  if (digest === undefined || /^[0-9a-f]{64}$/.test(digest)) return digest;
+  throw new UiError(
+    'UI_REQUEST',
+    `the parameter "${name}" must be a whole SHA-256 digest`,
+    'use its 64 hex digits',
+  );
+}
