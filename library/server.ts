@@ -22,7 +22,7 @@ export async function openServerAt(options: ServerOptions): Promise<Server> {
   const found = load();
   const ledger = locateLedger({ state: options.state, url: undefined }, found);
   const { key } = options;
-  return openWebhook({
+  const { url, ca, close } = await openWebhook({
     host: address,
     port,
     limits: { drainDelayMs: 0 },
@@ -46,4 +46,5 @@ export async function openServerAt(options: ServerOptions): Promise<Server> {
     system: host,
     reports: { log: options.onEvent ?? (() => undefined), failed: () => undefined },
   });
+  return { url, ca, close };
 }

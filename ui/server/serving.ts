@@ -5,6 +5,7 @@ import type { Rows } from '../../attest/index.ts';
 import { openStoredRows } from '../../project/ledger/place.ts';
 import { openClusterApi } from '../../webhook/cluster/api.ts';
 import type { Log } from '../../webhook/log.ts';
+import { healthOf } from '../health/index.ts';
 import { openSite } from '../open.ts';
 import { sectionsOf } from '../sections.ts';
 import { openUpdates } from '../site/index.ts';
@@ -46,7 +47,19 @@ export async function startServing(
     stored = await openStoredRows(place);
     return stored;
   });
-  const server = openLink({ post, updates, recordKey, healthOf: () => [] });
+  const server = openLink({
+    post,
+    updates,
+    recordKey,
+    healthOf: (vitals) =>
+      healthOf({
+        vitals,
+        recordKey,
+        found,
+        now: host.now(),
+        certificate: exposure.tls === 'files' ? port.certificate() : undefined,
+      }),
+  });
   const cluster = data.cluster && (await openClusterApi({ ...data.cluster, ...host, isInteractive: false }));
   const site = await openSite({
     ...data.flags,

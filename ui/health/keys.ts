@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+// The health of everything that expires: the certificates, and the key that signs records.
+import { createPublicKey, X509Certificate } from 'node:crypto';
+import { durationText } from '../../pages/parts/index.ts';
+import type { HealthCheck } from '../site/index.ts';
+import { checksOf, DAY_MS, type Readings, seriesOf } from './readings.ts';
+
+const CERTIFICATE_MS = 14 * DAY_MS;
+/** A new key requires a change of the Project, which takes longer than a renewal. */
+const KEY_MS = 30 * DAY_MS;
+
+function expiryCheck(part: string, leftMs: number, soonMs: number, next: string): HealthCheck {
+  const check = checksOf(part);
+  if (leftMs <= 0) return check('failing', `Expired ${durationText(-leftMs)} ago.`, next);
+  const text = `Expires in ${durationText(leftMs)}.`;
+  return leftMs < soonMs ? check('warning', text, next) : check('good', text);
+}
+
+export function certificateChecks(readings: Readings): readonly HealthCheck[] {
+  const { certificate, now } = readings;
+  const next = 'The server should have renewed it. Read the event "certificate" in the log.';
+  const own = seriesOf(readings, 'certificate_expiry_timestamp_seconds').map(([name, seconds]) =>
+    expiryCheck(
+      name === 'ca' ? 'Certificate of the CA' : 'Certificate of the webhook',
+      seconds * 1000 - now.getTime(),
+      CERTIFICATE_MS,
+      next,
+    ),
+  );
+  if (certificate === undefined) return own;
+  const leftMs = new X509Certificate(certificate).validToDate.getTime() - now.getTime();
+  return [
+    ...own,
+    expiryCheck(
+      'Certificate of the pages',
+      leftMs,
+      CERTIFICATE_MS,
+      'Replace the files of --ui-cert and --ui-key.',
+    ),
+  ];
+}
+
+export function signingKeyCheck({ found, recordKey, now }: Readings): HealthCheck {
+  const check = checksOf('Signing key');
+  const keys = found?.project.trust?.keys ?? [];
+  const own = keys.find(({ publicKey }) =>
+    createPublicKey(publicKey).export({ type: 'spki', format: 'der' }).equals(recordKey),
+  );
+  if (own?.uses.includes('record') !== true)
+    return own === undefined && !keys.some(({ uses }) => uses.includes('record'))
+      ? check('good', 'No Project limits the key that signs the records.')
+      : check(
+          'warning',
+          'The Project does not trust the key of this server for records.',
+          'Add the key to trust.keys, with the use "record".',
+        );
+  const end = Math.min(
+    ...[own.notAfter, own.revokedAt].flatMap((time) => (time === undefined ? [] : Date.parse(time))),
+  );
+  return Number.isFinite(end)
+    ? expiryCheck(
+        'Signing key',
+        end - now.getTime(),
+        KEY_MS,
+        'Add a new key to the Project, and start the server with it.',
+      )
+    : check('good', 'The Project trusts the key without an end.');
+}
