@@ -345,3 +345,48 @@ export const FINDING_HELP = {
 } as const satisfies Readonly<Record<string, ErrorHelp>>;
 
 export type FindingCode = keyof typeof FINDING_HELP;
+
+/** The findings that only the webhook makes. */
+export const ADMISSION_HELP = {
+  'environment.moved': {
+    cause: 'A change of labels would move a namespace to another environment, or out of its environment.',
+    cure: 'Keep the labels, or give the user an exemption from this rule in the Project.',
+  },
+  'delivery.derived': {
+    cause: 'A controller or an operator wrote an object that does not follow from its stored owner.',
+    cure: 'Change the owner instead, or declare the operator in the Project: docs/actors.md.',
+  },
+  'delivery.candidates': {
+    cause: 'The environment admits only approved objects, and no record for it lists this object.',
+    cure: 'Have the change approved, then check it and publish its bundle: docs/delivery.md. `countersign approvers --env NAME` shows who can approve.',
+  },
+  'delivery.record': {
+    cause:
+      'A record lists the object, but the record does not verify, or its set is not in force and may not start.',
+    cure: 'The message gives the reason. Usually a new check of the change helps: docs/in-force.md.',
+  },
+  'delivery.content': {
+    cause: 'The object differs from the approved one. The message names each path with both values.',
+    cure: 'Apply the approved object, or have the new one approved. If the cluster itself makes the change, allow it: docs/content.md.',
+  },
+  'delivery.secret': {
+    cause: 'The Secret has other keys or another type than the approved one.',
+    cure: 'Apply it with the approved keys and type, or have the new ones approved.',
+  },
+  'delivery.images': {
+    cause: 'The object uses an image that its record does not list.',
+    cure: 'Use the approved images, or have a change with this image approved.',
+  },
+  'delivery.delete': {
+    cause: 'No record lists this deletion, and no newer set has dropped the object.',
+    cure: 'Have the deletion approved, with `countersign check --delete`: docs/in-force.md.',
+  },
+  'delivery.sync': {
+    cause: 'Argo CD wants to sync a revision that has no record in force.',
+    cure: 'Have the revision approved and checked, then sync again: docs/argo-gates.md.',
+  },
+  'delivery.promotion': {
+    cause: 'The Rollout that is being promoted differs from the approved one.',
+    cure: 'Have its revision approved, then promote it again: docs/argo-gates.md.',
+  },
+} as const satisfies Record<string, ErrorHelp>;

@@ -6,7 +6,9 @@ import { join, resolve } from 'node:path';
 import { ATTEST_HELP, type ErrorHelp, REFUSAL_HELP } from '../attest/error_help.ts';
 import { SYSTEM_HELP } from '../cli/error_help.ts';
 import { ATTEST_EXITS, ENGINE_EXITS, type ExitCode, WEBHOOK_EXITS } from '../cli/exit.ts';
-import { CLAIM_HELP, ENGINE_HELP, FINDING_HELP } from '../engine/error_help.ts';
+import { ADMISSION_HELP, CLAIM_HELP, ENGINE_HELP, FINDING_HELP } from '../engine/error_help.ts';
+import { UI_STATUS } from '../ui/site/error.ts';
+import { UI_HELP } from '../ui/site/error_help.ts';
 import { statusOf } from '../webhook/checking/endpoint.ts';
 import { PAGE_STATUS, REQUEST_STATUS, type ServerErrorCode, WebhookError } from '../webhook/error.ts';
 import { WEBHOOK_HELP } from '../webhook/error_help.ts';
@@ -28,7 +30,7 @@ const EXITS = {
 /** The exit code or HTTP status of each code that has one. */
 const RESULTS: ReadonlyMap<string, number> = new Map([
   ...Object.entries({ ...ENGINE_EXITS, ...ATTEST_EXITS, ...WEBHOOK_EXITS }),
-  ...Object.entries({ ...REQUEST_STATUS, ...PAGE_STATUS }),
+  ...Object.entries({ ...REQUEST_STATUS, ...PAGE_STATUS, ...UI_STATUS }),
 ]);
 
 type Table = Readonly<Record<string, ErrorHelp>>;
@@ -139,6 +141,13 @@ const GROUPS: readonly Group[] = [
     table: errorsLike(/^(?:REQUEST_|CALLER_|SERVER_(?:MEMORY|BUSY)$)/),
   },
   {
+    title: 'Pages and their API',
+    about:
+      'The port of the pages refused a request. The status of any other error there is 503 or 500, and the log has its cause.',
+    result: 'HTTP status',
+    table: UI_HELP,
+  },
+  {
     title: 'The installation',
     about: 'A program that is part of Countersign does not work.',
     result: 'exit code',
@@ -159,7 +168,7 @@ const GROUPS: readonly Group[] = [
     title: 'Findings without a policy',
     about:
       'Countersign itself makes these findings, whatever the policies are. Other findings have the code of a rule, such as `images.digest`: [the shipped rules](../policies/README.md).',
-    table: FINDING_HELP,
+    table: { ...FINDING_HELP, ...ADMISSION_HELP },
   },
 ];
 

@@ -3,8 +3,9 @@ import { describe, expect, it } from '@jest/globals';
 import { ATTEST_HELP, type ErrorHelp, REFUSAL_HELP } from '../attest/error_help.ts';
 import { SYSTEM_HELP } from '../cli/error_help.ts';
 import { VERBS } from '../cli/verbs.ts';
-import { CLAIM_HELP, ENGINE_HELP, FINDING_HELP } from '../engine/error_help.ts';
+import { ADMISSION_HELP, CLAIM_HELP, ENGINE_HELP, FINDING_HELP } from '../engine/error_help.ts';
 import { committedPage, errorsPage } from '../scripts/errors.ts';
+import { UI_HELP } from '../ui/site/error_help.ts';
 import { WEBHOOK_HELP } from '../webhook/error_help.ts';
 
 const HELP: readonly (readonly [string, ErrorHelp])[] = [
@@ -15,6 +16,8 @@ const HELP: readonly (readonly [string, ErrorHelp])[] = [
   REFUSAL_HELP,
   CLAIM_HELP,
   FINDING_HELP,
+  ADMISSION_HELP,
+  UI_HELP,
 ].flatMap((table) => Object.entries<ErrorHelp>(table));
 
 describe('docs/errors.md', () => {

@@ -27,6 +27,6 @@ export interface Inside {
   reread(): Promise<void>;
   /** Calls the listener after each change. A server has one listener, which must not throw. */
   follow(listener: (subject: InsideSubject) => void): void;
-  /** Makes denials end with the address of their page. @param url the origin of the pages */
-  linkTo(url: string): void;
+  /** Makes denials end with the address of their page. */
+  linkTo(pageOf: (decision: string) => string): void;
 }

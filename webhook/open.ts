@@ -67,7 +67,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
   const gauges = openGauges();
   const inUse = followPolicies(gauges, now);
   const registration = openRegistration(settings);
-  const seen: { found?: Found | undefined; tls?: TlsIdentity; pages?: string } = {};
+  const seen: { found?: Found | undefined; tls?: TlsIdentity; pageOf?: (id: string) => string } = {};
   let tell: (subject: InsideSubject) => void = () => undefined;
   const onUse = (parts: JudgeParts, protection: Protection | undefined): void => {
     inUse.use(parts);
@@ -149,6 +149,7 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     log,
     now,
     newId: () => uuidv7(now()),
+    pageOf: (id) => seen.pageOf?.(id),
   });
   const stops = [keepFresh(policies.refreshRoots, system), keepReading(policies.reread, log)];
   audit?.start();
@@ -186,8 +187,8 @@ async function open(settings: WebhookSettings, closing: Closing): Promise<Omit<O
     follow: (listener) => {
       tell = listener;
     },
-    linkTo: (url) => {
-      seen.pages = url;
+    linkTo: (pageOf) => {
+      seen.pageOf = pageOf;
     },
   };
   return { url: server.url, ca: certificate.caCert, catchUp, inside };

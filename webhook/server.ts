@@ -136,6 +136,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     isDraining: () => state.draining,
     now: o.now,
     newId: o.newId,
+    pageOf: o.pageOf,
   });
   const applied =
     o.applied &&

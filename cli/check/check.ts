@@ -30,6 +30,7 @@ import { withAcceptedFindings } from './accepted.ts';
 import type { BundlePlace } from './bundle.ts';
 import { CHANGE_FLAGS, statedChange } from './change.ts';
 import { asksEvery, type Checked, checkEvery, reportsIn } from './every.ts';
+import { localExplanation } from './explanation.ts';
 import { FIX_FLAG, fixModeOf } from './fix/flag.ts';
 import { type CheckSettings, judgeFor, titlesOf } from './judge.ts';
 import { record } from './record.ts';
@@ -185,12 +186,13 @@ async function checkFor(
   const bundling = bundle !== undefined || isKept ? await import('./bundle.ts') : undefined;
   bundling?.refuseUnbundled(documents);
   const { decision } = judgement;
-  const layout = layoutOf(args, nextSteps(args, environment), reportsIn(args, found?.project));
+  const explanation = localExplanation(decision, args, installation);
+  const layout = layoutOf(args, nextSteps(args, environment, explanation), reportsIn(args, found?.project));
   const isRecorded = place !== undefined && key !== undefined;
   const report = {
     version: installation.version,
     titles: titlesOf(prepared),
-    ...{ skipped, sources, layout, paths: args.positionals },
+    ...{ skipped, sources, layout, explanation, paths: args.positionals },
     ...(origin === undefined ? {} : { origin }),
     ...(isRecorded ? { record: args.text('record') ?? '' } : {}),
   };

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Explains what Countersign itself reports: findings that are in no policy, and error codes.
 import { ATTEST_HELP, type ErrorHelp, REFUSAL_HELP } from '../../attest/error_help.ts';
-import { CLAIM_HELP, ENGINE_HELP, FINDING_HELP } from '../../engine/error_help.ts';
+import { ADMISSION_HELP, CLAIM_HELP, ENGINE_HELP, FINDING_HELP } from '../../engine/error_help.ts';
 import { SYSTEM_HELP } from '../error_help.ts';
 
 type Table = Readonly<Record<string, ErrorHelp>>;
 
-const ERRORS: Table = { ...ENGINE_HELP, ...ATTEST_HELP, ...SYSTEM_HELP, ...REFUSAL_HELP, ...CLAIM_HELP };
+const ERRORS: Table = {
+  ...ENGINE_HELP,
+  ...ATTEST_HELP,
+  ...SYSTEM_HELP,
+  ...REFUSAL_HELP,
+  ...CLAIM_HELP,
+  ...ADMISSION_HELP,
+};
 const FINDINGS: Table = FINDING_HELP;
 
 /** The rules that every check includes. No policy defines them. */

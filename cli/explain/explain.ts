@@ -5,6 +5,7 @@ import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
+import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { type Io, mayColour } from '../io.ts';
 import { columnsOf } from '../output/layout.ts';
@@ -12,6 +13,7 @@ import { ruleList } from './list.ts';
 import { terminalText } from './markdown.ts';
 import { RECORD_ID } from './record_id.ts';
 import { rulePage } from './rule.ts';
+import { RULE_FLAGS } from './rule_flags.ts';
 
 export const explain: Verb = {
   name: 'explain',
@@ -28,9 +30,11 @@ export const explain: Verb = {
       multiple: true,
       help: 'folder, file or bundle of Rego policies with more rules',
     },
+    'v0-compatible': { needs: ['policy'], help: 'read these policies as Rego from before OPA 1.0' },
     env: { value: 'NAME', help: 'list only the rules of this environment' },
     key: { value: 'FILE|URI', help: 'your private key, to print it in the commands for a decision' },
     ...LEDGER_FLAGS,
+    ...REGISTRY_FLAGS,
   },
   run,
 };
@@ -53,8 +57,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 
 /** The flags that have an effect on each subject. */
 const USED = {
-  list: ['policy', 'env', 'project'],
-  rule: ['policy', 'project'],
+  list: [...RULE_FLAGS, 'env'],
+  rule: RULE_FLAGS,
   decision: ['project', 'key', 'state', 'ledger'],
 } as const;
 const SUBJECTS = { list: 'the list of rules', rule: 'a rule', decision: 'a decision' } as const;

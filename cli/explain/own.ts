@@ -6,6 +6,7 @@ import type { Found } from '../../project/project.ts';
 import { type OwnRule, ownPolicies, rulesOfPolicies } from '../../reports/rules/own.ts';
 import type { Args } from '../args.ts';
 import { bundleSettings } from '../flags/bundles.ts';
+import { versionOf } from '../flags/version.ts';
 import type { Io } from '../io.ts';
 
 /** The arguments and files that rules are looked for in. */
@@ -21,7 +22,7 @@ export interface Question {
 export function ownRules({ args, io, installation, reader, found }: Question): Promise<readonly OwnRule[]> {
   const flagged = args
     .list('policy')
-    .map((path) => ({ path, namespaces: { names: [], all: true }, regoVersion: undefined }));
+    .map((path) => ({ path, namespaces: { names: [], all: true }, regoVersion: versionOf(args) }));
   const tools = { installation, reader, bundles: bundleSettings(args, io, found) };
   return rulesOfPolicies([...flagged, ...ownPolicies(found?.project)], tools);
 }

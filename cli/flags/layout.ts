@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flags that lay out the text report.
 import type { Environment } from '../../engine/context/project.ts';
-import { oneLine } from '../../pages/escape/log.ts';
 import type { Args, Flags } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { RuleGroup } from '../output/groups.ts';
-import { SCREEN_LINES, type TextLayout } from '../output/text/layout.ts';
+import { nextLine, SCREEN_LINES, type TextLayout } from '../output/text/layout.ts';
 
 export const LAYOUT_FLAGS: Flags = {
   all: { help: 'print every finding in the text report (default: what fits a screen, the worst first)' },
@@ -39,9 +38,9 @@ const NO_STEPS = ['server', 'record', 'fix', 'against'];
 
 /** What can be done about the findings of a check, as far as the command line and the environment allow it. */
 export const nextSteps =
-  (args: Args, environment: Environment | undefined): TextLayout['next'] =>
+  (args: Args, environment: Environment | undefined, explanation: string | undefined): TextLayout['next'] =>
   (groups) => {
-    const steps = explained(groups);
+    const steps = explanation === undefined ? [] : [nextLine(explanation)];
     const isOfFiles = !args.positionals.includes('-');
     if (steps.length === 0 || !isOfFiles || NO_STEPS.some((flag) => args.has(flag))) return steps;
     const isBlocked = groups.some(({ result }) => result === 'fail');
@@ -50,7 +49,7 @@ export const nextSteps =
       ...(groups.some(isMendable) ? ['--fix to mend files'] : []),
       ...(mayCompare ? ['--against REV to fail only on new findings'] : []),
     ];
-    return ways.length === 0 ? steps : [...steps, `      add ${ways.join(', or ')}`];
+    return ways.length === 0 ? steps : [`hint: add ${ways.join(', or ')}`, ...steps];
   };
 
 /** Whether `--fix` can write a fix: the rule offers one, and the object is in a file and not rendered. */
@@ -68,4 +67,4 @@ export const explained: TextLayout['next'] = (groups) =>
     .slice(0, 1)
     .map(explainStep);
 
-const explainStep = ({ rule }: RuleGroup): string => `next: countersign explain ${oneLine(rule)}`;
+const explainStep = ({ rule }: RuleGroup): string => nextLine(`countersign explain ${rule}`);

@@ -7,6 +7,7 @@ import type { Answer } from '../../pages/report/answer.ts';
 import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { byRule, bySpot, type Group, worstFirst } from '../../pages/report/places.ts';
 import { isBlocking, plural, summaryOf, VERDICTS } from '../../pages/report/words.ts';
+import { nextLine } from './text/layout.ts';
 
 export interface Annotation {
   readonly level: 'error' | 'warning';
@@ -42,7 +43,7 @@ export function annotatedLog(
     ...answers.flatMap(({ decision }) =>
       exemptionsIn(decision.findings).map((one) => oneLine(countedText(one))),
     ),
-    ...answers.map(summaryLine),
+    ...answers.flatMap(summaryLines),
     '',
   ].join('\n');
 }
@@ -99,7 +100,8 @@ function plain({ level, text, place }: Annotation): readonly string[] {
   return text.split('\n').map((line) => oneLine(`${where}${level}: ${line}`));
 }
 
-function summaryLine({ decision }: Answer): string {
+function summaryLines({ decision, explanation }: Answer): readonly string[] {
   const where = decision.environment === undefined ? '' : `${decision.environment}: `;
-  return oneLine(`${where}${VERDICTS[decision.verdict]}: ${summaryOf(decision)}`);
+  const summary = oneLine(`${where}${VERDICTS[decision.verdict]}: ${summaryOf(decision)}`);
+  return explanation === undefined ? [summary] : [summary, nextLine(explanation)];
 }

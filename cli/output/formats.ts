@@ -48,7 +48,7 @@ export const jointReportIn = (format: JointFormat, answers: readonly Answer[]): 
   JOINT[format](answers);
 
 export function answerOf(decision: Answer['decision'], frame: Omit<ReportFrame, 'colour'>): Answer {
-  const { version, titles, sources, paths, record } = frame;
+  const { version, titles, sources, paths, record, explanation } = frame;
   const skipped = skippedText(frame.skipped);
   return {
     ...{ decision, version, titles },
@@ -56,5 +56,6 @@ export function answerOf(decision: Answer['decision'], frame: Omit<ReportFrame, 
     ...(sources === undefined ? {} : { sources }),
     ...(paths === undefined ? {} : { paths }),
     ...(record === undefined ? {} : { record }),
+    ...(explanation === undefined || decision.verdict !== 'deny' ? {} : { explanation }),
   };
 }

@@ -18,6 +18,8 @@ export interface ReportFrame {
   readonly paths?: readonly string[];
   /** The file that gets the signed record. */
   readonly record?: string;
+  /** The address of the decision's page, or a command that explains the decision. A denial ends with it. */
+  readonly explanation?: string | undefined;
   /** How the text report is laid out. Other formats ignore it. */
   readonly layout?: TextLayout;
 }

@@ -3,7 +3,7 @@
 import type { Finding } from '../../engine/index.ts';
 import { markdownCode, markdownTable, markdownText } from '../../pages/escape/markdown.ts';
 import { placeToEdit } from '../../pages/escape/place.ts';
-import type { Answer } from '../../pages/report/answer.ts';
+import { type Answer, isPageAddress } from '../../pages/report/answer.ts';
 import { countedText, exemptionsIn } from '../../pages/report/exemptions.ts';
 import { byRule, type Group } from '../../pages/report/places.ts';
 import { isBlocking, objectName, objectsIn, plural, summaryOf, VERDICTS } from '../../pages/report/words.ts';
@@ -36,7 +36,7 @@ function partOf(answer: Answer, room: number): string {
     ...tableOf(groups, answer),
     ...exemptLines(decision.findings),
   ].join('\n');
-  const foot = footOf(decision);
+  const foot = `${footOf(decision)}${nextOf(answer)}`;
   return `${head}\n${detailsOf(groups, room - head.length - foot.length)}${foot}`;
 }
 
@@ -112,6 +112,11 @@ function lineOf(finding: Finding): string {
     markdownText(finding.message),
   ];
   return `- ${parts.filter((part) => part !== '').join(' ')}\n`;
+}
+
+function nextOf({ explanation }: Answer): string {
+  if (explanation === undefined) return '';
+  return `\nNext: ${isPageAddress(explanation) ? `<${explanation}>` : markdownCode(explanation)}\n`;
 }
 
 function footOf({ id, setDigest, policies = [] }: Answer['decision']): string {

@@ -10,6 +10,7 @@ import { type LedgerPlace, openRows } from '../../project/ledger/place.ts';
 import { findProject } from '../../project/project.ts';
 import type { Span } from '../../reports/ledger/recorded.ts';
 import { inputsOf } from '../../reports/rules/known.ts';
+import { stagesIn } from '../../reports/rules/schedule.ts';
 import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
@@ -22,7 +23,6 @@ import { rolloutCsv } from './csv.ts';
 import { limitsOf, unmappedLimit } from './limits.ts';
 import { type Period, readPeriod, type Selection } from './read.ts';
 import { DAY_MS, type Rollout, rolloutOf, type Status } from './report.ts';
-import { stagesIn } from '../../reports/rules/schedule.ts';
 import { rolloutText } from './text.ts';
 
 const DEFAULT_DAYS = 7;

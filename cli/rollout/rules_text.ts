@@ -3,9 +3,9 @@
 
 import { plural } from '../../pages/report/words.ts';
 import { OUTCOMES } from '../../reports/rollout/sighting.ts';
+import { datesOf } from '../../reports/rules/schedule.ts';
 import { wrap } from '../output/text/wrap.ts';
 import type { Readiness, RuleSummary } from './rules.ts';
-import { datesOf } from '../../reports/rules/schedule.ts';
 
 const LISTS: readonly (readonly [Readiness, string])[] = [
   ['clean', 'clean and safe to switch now'],

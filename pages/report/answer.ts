@@ -20,4 +20,10 @@ export interface Answer {
   readonly paths?: readonly string[];
   /** The file of the signed record, if there is one. */
   readonly record?: string;
+  /** For a denial: the address of its page, or a command that explains it. */
+  readonly explanation?: string;
 }
+
+/** Whether an explanation is an address that a report may link to. */
+export const isPageAddress = (text: string): boolean =>
+  /^https?:\/\/[\w.:[\]-]+\/ui\/decisions\/[\w-]+$/.test(text);

@@ -4,7 +4,7 @@ import type { Finding } from '../../engine/index.ts';
 import { type Html, html, type Part } from '../html.ts';
 import { mark } from '../marks.ts';
 import { pageOf, section } from '../page.ts';
-import type { Answer } from './answer.ts';
+import { type Answer, isPageAddress } from './answer.ts';
 import { arranged } from './arranged.ts';
 import { objectsList } from './objects.ts';
 import { proofPart } from './proof.ts';
@@ -67,8 +67,16 @@ function answerPart(answer: Answer, prefix: string, isOnly: boolean): Html {
       objectsList(waived, 0),
     ),
     proofPart(answer),
+    titled('Learn more', 'The reasons for this denial, and the ways forward.', explanationPart(answer)),
   ]}
 </article>`;
+}
+
+function explanationPart({ explanation }: Answer): Part {
+  if (explanation === undefined) return undefined;
+  return isPageAddress(explanation)
+    ? html`<p><a href="${explanation}">${explanation}</a></p>`
+    : html`<pre class="command">${explanation}</pre>`;
 }
 
 const titled = (title: string, sentence: string, content: Part): Part =>

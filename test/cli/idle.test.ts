@@ -281,7 +281,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'verify image':
     'key trusted-root tuf-mirror type no-log offline format plain-http allow-private token-service',
   serve:
-    'warn in-cluster kubeconfig listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger',
+    'warn in-cluster kubeconfig listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger ui-listen',
   waive: 'object reason ticket expires env key project out',
   waivers: 'env project approvals format',
   approve: 'delete role comment expires previous env key project state out exclude explain-files crds',
@@ -330,7 +330,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   rollout: 'days env team-label without format all fail-on state project ledger',
   completion: '',
   init: 'ci accept-existing accept-new env',
-  explain: 'policy env project key state ledger',
+  explain: 'policy env project key state ledger plain-http allow-private',
 };
 /** What a chart, an overlay or a source is rendered with: `refuseIdle` of cli/inputs says what becomes of them where there is none. */
 const OF_RENDERING =

@@ -4,6 +4,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import type { Host } from '../../project/host.ts';
 import type { Inside, InsideSubject } from '../../webhook/inside.ts';
 import { failureEvent, type Log } from '../../webhook/log.ts';
+import { ADDRESSES } from '../site/index.ts';
 import { answer } from './answers.ts';
 import { addressOf, isLoopbackHost } from './exposure.ts';
 import type { FromSite, SiteData, ToSite } from './messages.ts';
@@ -93,6 +94,7 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
   for (const subject of missed) tell(subject);
   const { url } = addressOf(exposure, thread.port);
   // An address on loopback is of no use to a caller on another machine.
-  if (!exposure.isLocal || isLoopbackHost(settings.webhookHost)) inside.linkTo(url);
+  if (!exposure.isLocal || isLoopbackHost(settings.webhookHost))
+    inside.linkTo((id) => url + ADDRESSES.decision(id));
   return { url, port: thread.port, oneTimeAddress: thread.oneTimeAddress, close: thread.close };
 }

@@ -16,6 +16,7 @@ export interface Answer {
   readonly auditAnnotations?: Readonly<Record<string, string>>;
 }
 
+/** The size of a message without the line of `endingWith`. */
 const MESSAGE_BYTES = 2048;
 const LINE_CHARACTERS = 400;
 /**
@@ -46,6 +47,15 @@ export function answerFailure(code: string, message: string, hint?: string): Ans
     allowed: false,
     status: { status: 'Failure', reason: 'InternalError', code: 500, message: lines.join('\n') },
   };
+}
+
+/** Adds a last line to the message of a refusal, with an address or a command. */
+export function endingWith(answer: Answer, next: string): Answer {
+  const { status } = answer;
+  const line = `next: ${cut(oneLine(next), LINE_CHARACTERS)}`;
+  return status === undefined
+    ? answer
+    : { ...answer, status: { ...status, message: `${status.message}\n${line}` } };
 }
 
 /**

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Lineage } from '../../engine/cluster/index.ts';
 import type { Decision, Placement } from '../../engine/index.ts';
+import { shellWord } from '../../pages/escape/shell.ts';
 import { WebhookError } from '../error.ts';
 import { type Failure, failureOf } from '../log.ts';
 import { isRequestError } from '../reply.ts';
-import { answerFailure, renderReview } from './answer.ts';
+import { type Answer, answerFailure, endingWith, renderReview } from './answer.ts';
 import type { Judged, JudgingFacts, Reviewed } from './judging.ts';
 import { parseReview } from './review.ts';
 
@@ -40,6 +41,8 @@ export interface Admission {
   readonly now: () => Date;
   /** The id of a Decision, a UUIDv7. */
   readonly newId: () => string;
+  /** The address of a decision's page; undefined if the server has no pages. */
+  readonly pageOf?: (id: string) => string | undefined;
 }
 
 /** The milliseconds of the phases of an admission, in their order. A phase that did not happen is absent. */
@@ -115,7 +118,7 @@ export async function answerBody(
       statement === undefined ? undefined : await record(statement, kept, admission, delivered);
     if (judged.answer.allowed) await delivered?.onAllowed?.();
     if (recordId !== undefined) ended('record');
-    return { ...decided(judged, recordId), phases, judging };
+    return { ...decided(judged, explained(judged, admission), recordId), phases, judging };
   } catch (error) {
     if (isRequestError(error)) throw error;
     return { ...failed(error, judged?.review ?? parseReview(body)), phases, judging };
@@ -155,8 +158,21 @@ async function knownAbout(
   return { known: delivered === undefined ? placed : { ...placed, delivery: delivered.delivery }, delivered };
 }
 
+/** Ends a refusal with the way to its reasons. A dry run leaves no record that its id could find, so its denial names a rule. */
+function explained({ answer, decision, statement }: Judged, { pageOf }: Admission): Answer {
+  if (answer.allowed) return answer;
+  if (statement !== undefined)
+    return endingWith(answer, pageOf?.(decision.id) ?? `countersign explain ${decision.id}`);
+  const [rule] = decision.rules?.denied ?? [];
+  return rule === undefined ? answer : endingWith(answer, `countersign explain ${shellWord(rule)}`);
+}
+
 /** The outcome of a Decision. */
-const decided = ({ review, verdict, decision, answer, isHeartbeat }: Judged, recordId?: string): Outcome => ({
+const decided = (
+  { review, verdict, decision, isHeartbeat }: Judged,
+  answer: Answer,
+  recordId?: string,
+): Outcome => ({
   review,
   verdict,
   decision,

@@ -39,6 +39,8 @@ export interface CheckEndpointOptions {
   readonly isDraining: () => boolean;
   readonly now: () => Date;
   readonly newId: () => string;
+  /** The address of a decision's page; undefined if the server has no pages. */
+  readonly pageOf?: ((id: string) => string | undefined) | undefined;
 }
 
 /** Handles `POST /v1/check?environment=NAME`. */
@@ -92,6 +94,7 @@ export function openCheckEndpoint(frame: CheckEndpointOptions): CheckEndpoint {
         titles,
         record,
         statements,
+        page: frame.pageOf?.(decision.id),
       };
       metrics.check(decision.verdict);
       log({

@@ -9,6 +9,7 @@ import { type Decision, EngineError } from '../../../engine/index.ts';
 import { type DecisionPredicate, isDecisionType, readDecision } from '../../../engine/record/predicate.ts';
 import { proveRecord } from '../../../engine/record/prove.ts';
 import type { ObjectSet } from '../../../engine/record/set.ts';
+import { isPageAddress } from '../../../pages/report/answer.ts';
 import { isDecision, titlesIn } from './shape.ts';
 
 /** What the answer must match. */
@@ -32,6 +33,8 @@ export interface Answer {
   /** The signed statements that the record rests on, if a change bundle was asked for. A cluster verifies them. */
   readonly statements: readonly Uint8Array[];
   readonly titles: ReadonlyMap<string, { title: string; remedy?: string }>;
+  /** The address of the decision's page, if the server has pages. */
+  readonly page: string | undefined;
 }
 
 /** @throws {AttestError} SERVER_ANSWER for anything but an answer to exactly this question */
@@ -51,7 +54,14 @@ export function readAnswer(bytes: Uint8Array, wanted: Wanted): Answer {
     tokenFault(predicate, wanted);
   const refused = fault ?? proofFault(record, predicate, wanted);
   if (refused !== undefined) throw wrong(wanted, refused);
-  return { decision, record, titles: titlesIn(at(answer, 'titles')), statements: statementsIn(answer) };
+  const page = pageIn(answer, decision.id);
+  return { decision, record, page, titles: titlesIn(at(answer, 'titles')), statements: statementsIn(answer) };
+}
+
+/** No signature covers the address, so only the page of this very decision is accepted. */
+function pageIn(answer: unknown, id: string): string | undefined {
+  const page: unknown = at(answer, 'page');
+  return typeof page === 'string' && isPageAddress(page) && page.endsWith(`/${id}`) ? page : undefined;
 }
 
 const statementsIn = (answer: unknown): readonly Uint8Array[] =>

@@ -36,6 +36,7 @@ import { withProgress } from '../../output/progress.ts';
 import { roomForReports, type Target, writeReports } from '../../output/report.ts';
 import type { Skipped } from '../../output/skipped.ts';
 import type { BundlePlace } from '../bundle.ts';
+import { serverExplanation } from '../explanation.ts';
 import { type Answer, readAnswer } from './answer.ts';
 import { askServer, serverOf } from './ask.ts';
 
@@ -107,12 +108,13 @@ async function checkWith(
   if (trust === undefined) io.err("note: the record's signature was not verified (--unverified)\n");
   sayBroken(answer.decision, io);
   bundle?.put(bundleOf(answer, read));
-  const layout = layoutOf(args, nextSteps(args, undefined));
+  const explanation = serverExplanation(answer, args, installation);
+  const layout = layoutOf(args, nextSteps(args, undefined, explanation));
   const record = args.text('record');
   const report = {
     version: installation.version,
     titles: answer.titles,
-    ...{ skipped, layout, sources: inputs.sources, paths: args.positionals },
+    ...{ skipped, layout, explanation, sources: inputs.sources, paths: args.positionals },
     ...(record === undefined ? {} : { record }),
   };
   const decision = await withPlaces(answer.decision, { sources: inputs.sources, documents });

@@ -9,7 +9,7 @@ import { byRank, groupByRule, type RuleGroup } from '../groups.ts';
 import { byPlace } from '../place_order.ts';
 import { findingLines } from './by_object.ts';
 import { allBlocks, blocksWithin, type Shown } from './by_rule.ts';
-import { DEFAULT_LAYOUT, type TextLayout } from './layout.ts';
+import { DEFAULT_LAYOUT, nextLine, type TextLayout } from './layout.ts';
 import { type Paint, paintFor } from './paint.ts';
 import { endOf } from './summary.ts';
 import { tableOf } from './table.ts';
@@ -23,7 +23,9 @@ export function textReport(decision: Decision, frame: ReportFrame): string {
   const { findings } = decision;
   const layout = frame.layout ?? DEFAULT_LAYOUT;
   const last = endOf(decision, frame, paint);
-  if (layout.group === 'object') return text([...each([...findings].sort(byPlace), paint), last]);
+  const next =
+    decision.verdict === 'deny' && frame.explanation !== undefined ? [nextLine(frame.explanation)] : [];
+  if (layout.group === 'object') return text([...each([...findings].sort(byPlace), paint), last, ...next]);
   const shown = findings.filter(
     ({ result }) => result !== 'skip' || layout.isWhole || findings.length <= FEW,
   );
@@ -34,6 +36,7 @@ export function textReport(decision: Decision, frame: ReportFrame): string {
     ...exemptLines(findings, shown),
     ...notShown(findings.length - shown.length),
     last,
+    ...next,
   ]);
 }
 

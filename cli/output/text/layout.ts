@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { oneLine } from '../../../pages/escape/log.ts';
 import type { RuleGroup } from '../groups.ts';
 
 /** How much the text report shows, and in which order. */
@@ -15,6 +16,9 @@ export interface TextLayout {
 
 /** A report that fits a screen of 40 lines, together with the notes on standard error. */
 export const SCREEN_LINES = 36;
+
+/** The last line of a report, with the address or the command that explains it. */
+export const nextLine = (explanation: string): string => `next: ${oneLine(explanation)}`;
 
 export const DEFAULT_LAYOUT: TextLayout = {
   group: 'rule',

@@ -142,12 +142,26 @@ describe('admission', () => {
           status: 'Failure',
           reason: 'Forbidden',
           code: 403,
-          message: 'countersign: denied by 1 rule\n- pod.privileged: container "web" is privileged',
+          message: `countersign: denied by 1 rule\n- pod.privileged: container "web" is privileged\nnext: countersign explain ${ID}`,
         },
         auditAnnotations: { decision: ID, verdict: 'deny', record: '7' },
       }),
     );
     expect(recorded).toHaveLength(1);
+  });
+
+  it('ends a denial with its page, but names a rule after a dry run, which has no record', async () => {
+    const { server } = await start({
+      decision: { verdict: 'deny', findings: [finding()] },
+      pageOf: (id) => `https://pages.example/ui/decisions/${id}`,
+    });
+    const ends = [];
+    for (const dryRun of [false, true])
+      ends.push(/\\n(next: [^"]*)"/.exec((await admit(server, reviewOf({ dryRun }))).text)?.[1]);
+    expect(ends).toEqual([
+      `next: https://pages.example/ui/decisions/${ID}`,
+      'next: countersign explain pod.privileged',
+    ]);
   });
 
   it('gives the judge time, id and the exact integers of the object', async () => {
