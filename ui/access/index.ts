@@ -6,7 +6,7 @@ export { type Access, type AccessSettings, openAccess } from './access.ts';
 export type { Answer, Exchange } from './exchange.ts';
 export { readForm } from './forms.ts';
 export { hasToken } from './gate.ts';
-export { checkFormToken, checkHost, checkOrigin, SECURITY_HEADERS, securityHeaders } from './guards.ts';
+export { checkFormToken, checkHost, checkOrigin, securityHeaders } from './guards.ts';
 export { isOpenToJob } from './jobs.ts';
 export { loginButton, PageRefusal } from './pages.ts';
 export { ACCESS_PATHS, CALLBACK_PATH } from './paths.ts';
