@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads from a ledger the events that say which sets are in force. Only the key of a webhook may sign them: a pipeline that shares the
 // ledger could otherwise bring a set into force that nobody approved.
-import { createPublicKey, verify } from 'node:crypto';
+import { createPublicKey, type KeyObject, verify } from 'node:crypto';
 import type { Row, Rows } from '../../attest/ledger/reading/index.ts';
 import { preAuthEncoding } from '../../attest/sign/envelope.ts';
 import { type Events, mayBeEvents, type Place, readEvents } from '../../engine/delivery/statements.ts';
@@ -70,13 +70,18 @@ export async function readTimelines(
   return { statements, size, ignored };
 }
 
+/** Loading a key takes longer than verifying a signature. */
+const loaded = new WeakMap<Uint8Array, KeyObject>();
+
 /** Whether one of these keys (SPKI DER) has signed the row. */
 export function isSignedBy(
   { payload, payloadType, signature, publicKey }: Row,
   keys: readonly Uint8Array[],
 ): boolean {
-  if (!keys.some((key) => Buffer.compare(key, publicKey) === 0)) return false;
-  const key = createPublicKey({ key: Buffer.from(publicKey), format: 'der', type: 'spki' });
+  const der = keys.find((key) => Buffer.compare(key, publicKey) === 0);
+  if (der === undefined) return false;
+  const key = loaded.get(der) ?? createPublicKey({ key: Buffer.from(der), format: 'der', type: 'spki' });
+  loaded.set(der, key);
   const digest = key.asymmetricKeyType === 'ed25519' ? null : 'sha256';
   return verify(digest, preAuthEncoding(payloadType, payload), key, signature);
 }

@@ -59,14 +59,19 @@ const BYTES_OF_OBJECT = 150;
 
 export function openChecks({ records, server, place }: Omit<Site, 'changes'>): ReadCheck {
   const cache = openRecent<Content>(MOST_BYTES);
+  /** One array for each key, so that `isSignedBy` loads it once. */
+  const signers = openRecent<Uint8Array>(100);
 
   async function fromLedger(entry: number): Promise<Content | undefined> {
     const row = await records.row(entry);
     const decision = row && decisionOf(row.payload);
     if (row === undefined || decision === undefined || decision instanceof EngineError) return undefined;
-    const isSigned = decision.verdict === 'allow' && isSignedBy(row, [row.publicKey]);
+    const name = Buffer.from(row.publicKey).toString('base64');
+    const key = signers.get(name) ?? row.publicKey;
+    signers.set(name, key);
+    const isSigned = decision.verdict === 'allow' && isSignedBy(row, [key]);
     const outline = outlineOf(decision, listedIn(decision, place.state));
-    return { statement: row.payload, decision, outline, signer: isSigned ? row.publicKey : undefined };
+    return { statement: row.payload, decision, outline, signer: isSigned ? key : undefined };
   }
 
   async function fromBundle(record: string): Promise<Content | undefined> {

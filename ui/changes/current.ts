@@ -2,16 +2,16 @@
 // The changes of one environment that wait, that run, and that were approved last.
 import { setImmediate as turn } from 'node:timers/promises';
 import { isInForce } from '../../engine/delivery/timeline.ts';
-import type { Change, IndexedRecord, RecordFilter } from '../site/index.ts';
+import type { Change, RecordFilter } from '../site/index.ts';
 import { WAIT_MS } from './fate.ts';
-import { latestOf } from './history.ts';
+import { hasNewerBundle, latestOf, versionsOf } from './history.ts';
 import type { View } from './view.ts';
 
 const PAGE = 200;
-/** Without a timeline, applications are looked for among this many of the latest releases. */
-const MOST_RELEASES = 2_000;
-/** The version that runs is looked for among this many of the latest releases of an application. */
-const MOST_VERSIONS = 3;
+/** The index knows the latest release of each named application. Unnamed ones are looked for among this many releases. */
+const MOST_RELEASES = 100;
+/** The version that runs is looked for among this many earlier releases of an application. */
+const MOST_VERSIONS = 20;
 
 /** The checks of the environment, the newest first and one for each set. Other requests get their turn between pages. */
 async function* checksOf({ site, environment }: View, filter: Omit<RecordFilter, 'scope'>, most = Infinity) {
@@ -30,14 +30,12 @@ async function* checksOf({ site, environment }: View, filter: Omit<RecordFilter,
   } while (before !== undefined && sets.size < most);
 }
 
-const applicationOf = ({ application, project, object }: IndexedRecord): string =>
-  JSON.stringify([application, project, object]);
-
 /** The changes whose latest check lacked only approvals, and that nothing has replaced: waiting, or approved since. */
 export async function pendingIn(view: View): Promise<readonly Change[]> {
   const changes: Change[] = [];
-  for await (const { set, entry } of checksOf(view, { verdict: 'pending', from: view.now - WAIT_MS })) {
-    const change = latestOf(view, set)?.indexed?.entry === entry ? await view.change(set) : undefined;
+  const filter = { verdict: 'pending', isLatestCheck: true, from: view.now - WAIT_MS } as const;
+  for await (const { set, time = '' } of checksOf(view, filter)) {
+    const change = hasNewerBundle(view, set, Date.parse(time)) ? undefined : await view.change(set);
     if (change !== undefined && ['waiting', 'approved'].includes(change.stage)) changes.push(change);
   }
   return changes;
@@ -58,16 +56,30 @@ async function inForce(view: View): Promise<readonly Change[]> {
 }
 
 async function admitted(view: View): Promise<readonly Change[]> {
-  const tried = new Map<string, number>();
-  const changes: Change[] = [];
-  for await (const record of checksOf(view, { verdict: 'allow' }, MOST_RELEASES)) {
-    const count = tried.get(applicationOf(record)) ?? 0;
-    if (count >= MOST_VERSIONS) continue;
-    const change = await view.change(record.set);
-    tried.set(applicationOf(record), change?.stage === 'applied' ? MOST_VERSIONS : count + 1);
-    if (change?.stage === 'applied') changes.push(change);
+  const sets = new Set(view.site.records.lastAllowed(view.environment).flatMap(({ set }) => set ?? []));
+  for await (const { set, application } of checksOf(view, { verdict: 'allow' }, MOST_RELEASES))
+    if (application === undefined) sets.add(set);
+  const changes = new Map<string, Change>();
+  for (const set of sets) {
+    const change = await appliedVersionOf(view, set);
+    if (change !== undefined) changes.set(change.set, change);
   }
-  return changes;
+  return [...changes.values()];
+}
+
+/** A release if it is applied, or else the nearest earlier one of its application that is. */
+async function appliedVersionOf(view: View, set: string): Promise<Change | undefined> {
+  const own = await view.change(set);
+  if (own?.stage === 'applied') return own;
+  const ref = latestOf(view, set);
+  const check = ref && (await view.check(ref));
+  let left = MOST_VERSIONS;
+  for await (const earlier of check ? versionsOf(view, check, { side: 'older', isReleased: true }) : []) {
+    const change = await view.change(earlier.set);
+    if (change?.stage === 'applied') return change;
+    if (--left === 0) break;
+  }
+  return undefined;
 }
 
 /** The time of the release of a change, or else of its last approval. Undefined if it has neither, or if the release no longer counts. */

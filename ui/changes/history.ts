@@ -26,6 +26,10 @@ export function latestOf(reading: Reading, set: string): CheckRef | undefined {
   return own === undefined || (bundle !== undefined && bundle.time > own.time) ? bundle : own;
 }
 
+/** Whether a bundle has a later record about a set than the ledger has at this time. */
+export const hasNewerBundle = ({ published }: Reading, set: string, time: number): boolean =>
+  Date.parse(published.bySet.get(set)?.[0]?.time ?? '') > time;
+
 /** The time of the first check of a set. */
 export function firstTimeOf(reading: Reading, { set, time }: CheckRef): number {
   const firsts = [...inLedger(reading, { set }, { limit: 1, after: -1 }), ...bundlesOf(reading, set)];

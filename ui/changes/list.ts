@@ -3,7 +3,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { type Change, type Changes, type RecordIndex, type Stage, sees, UiError } from '../site/index.ts';
 import { type CheckRef, refOfBundle, refOfRecord } from './checks.ts';
-import { latestOf } from './history.ts';
+import { hasNewerBundle, latestOf } from './history.ts';
 import { placeOf } from './published.ts';
 import type { View, Views } from './view.ts';
 
@@ -16,7 +16,7 @@ interface Cursor {
 }
 
 /** A page looks at this many checks beyond its limit. A rare stage can therefore give a short page that has a next one. */
-const MOST_SKIPPED = 400;
+const MOST_SKIPPED = 200;
 const AT_ONCE = 50;
 
 /** The verdict that the latest check must have for a stage. */
@@ -39,8 +39,8 @@ function cursorOf(text: string | undefined): Cursor {
 function* ledgerRefs(records: RecordIndex, { scope, project, stage }: Query, from: number | undefined) {
   const filter = {
     scope,
-    kind: 'decision',
     phase: 'check',
+    isLatestCheck: true,
     project,
     verdict: stage && VERDICTS[stage],
   } as const;
@@ -104,7 +104,8 @@ export async function listChanges(
 const mayBe = ({ isAllow }: CheckRef, stage: Stage | undefined): boolean =>
   !isAllow || stage === undefined || (stage !== 'denied' && VERDICTS[stage] !== 'pending');
 
-function isLatest(view: View, { set, record, indexed }: CheckRef): boolean {
-  const latest = latestOf(view, set);
-  return latest?.record === record && latest.indexed?.entry === indexed?.entry;
+/** The index has already chosen the latest check in the ledger. */
+function isLatest(view: View, { set, record, time, indexed }: CheckRef): boolean {
+  if (indexed !== undefined) return !hasNewerBundle(view, set, time);
+  return latestOf(view, set)?.published?.record === record;
 }

@@ -10,6 +10,8 @@ export interface Reading {
   readonly environment: string;
   /** Whether the environment requires a record, so that the webhook keeps a timeline of it. */
   readonly isProtected: boolean;
+  /** Whether the index could read every entry so far. Other entries may arrive later, out of order. */
+  readonly isWhole: boolean;
   readonly keys: Keys;
   readonly published: Published;
   /** The most recently active cluster comes first. */
@@ -22,7 +24,7 @@ export interface Reading {
 }
 
 /** The index is always some records behind a busy ledger. */
-const MOST_BEHIND = 100;
+const MOST_BEHIND = 1_000;
 
 /** Whether the index has the records of the ledger, so that no change is missing. */
 export function isRead(records: Pick<RecordIndex, 'progress'>): boolean {

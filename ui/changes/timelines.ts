@@ -29,10 +29,12 @@ interface Followed {
 /** Returns the function that reads the new statements of one environment. Calls must not overlap. */
 export function followTimelines(records: RecordIndex, environment: string) {
   let followed: Followed | undefined;
-  return async (keys: Keys, now: number): Promise<readonly ClusterTimeline[]> => {
-    // Snapshots leave out old sets, so a fresh start each hour keeps the memory flat.
-    if (followed?.keys !== keys || now - followed.since > HOUR_MS)
+  let wasWhole = false;
+  return async (keys: Keys, now: number, isWhole: boolean): Promise<readonly ClusterTimeline[]> => {
+    // Snapshots leave out old sets, so a fresh start each day keeps the memory flat.
+    if (followed?.keys !== keys || now - followed.since > 24 * HOUR_MS || (isWhole && !wasWhole))
       followed = { keys, since: now, places: new Map(), last: -1 };
+    wasWhole = isWhole;
     followed = { ...followed, last: await readOn(records, environment, followed) };
     return currentOf([...followed.places.values()]);
   };

@@ -3,12 +3,12 @@
 import { isProtected } from '../../engine/context/delivery.ts';
 import type { Change, RecordFilter, Site } from '../site/index.ts';
 import { openAdmissions } from './admitted.ts';
-import { changeOf } from './change.ts';
 import { openChecks } from './checks.ts';
 import { followKeys, type Keys } from './keys.ts';
 import { NOTHING_PUBLISHED, type Published, readPublished } from './published.ts';
 import type { Reading } from './reading.ts';
 import { openRecent } from './recent.ts';
+import { openSettled } from './settled.ts';
 import { followTimelines } from './timelines.ts';
 
 /** A reading with the results that were computed from it. */
@@ -32,6 +32,7 @@ const MOST_ENVIRONMENTS = 200;
 
 interface Slot {
   readonly timelines: ReturnType<typeof followTimelines>;
+  readonly settled: ReturnType<typeof openSettled>;
   last?: { readonly mark: string; readonly keys: Keys; readonly view: Promise<View> } | undefined;
 }
 
@@ -46,6 +47,7 @@ export function openViews(site: Omit<Site, 'changes'>): Views {
     bundles = remembering();
   });
   const published = () => bundles('all', () => readPublished(site));
+  const isUntroubled = (): boolean => site.records.progress().trouble === undefined;
 
   /** A text that changes with each record that can change a stage. */
   function markOf(environment: string, isGuarded: boolean, now: number): string {
@@ -55,25 +57,30 @@ export function openViews(site: Omit<Site, 'changes'>): Views {
     const newest = filters.map(
       (one) => site.records.list({ scope: [environment], ...one }, { limit: 1 }).records[0]?.entry,
     );
-    return [version, Math.floor(now / FRESH_MS), ...newest].join(' ');
+    return [version, isUntroubled(), Math.floor(now / FRESH_MS), ...newest].join(' ');
   }
 
   async function of(environment: string): Promise<View> {
     const [keys, now] = [await keysNow(), site.host.now().getTime()];
     const isGuarded =
       keys.project?.environments.some((one) => one.name === environment && isProtected(one)) === true;
-    const slot = slots.get(environment) ?? { timelines: followTimelines(site.records, environment) };
+    const slot = slots.get(environment) ?? {
+      timelines: followTimelines(site.records, environment),
+      settled: openSettled(),
+    };
     slots.set(environment, slot);
     const [mark, before] = [markOf(environment, isGuarded, now), slot.last];
     if (before?.mark === mark && before.keys === keys) return before.view;
     const read = async (): Promise<View> => {
       await before?.view.catch(() => undefined);
-      return viewOf({
-        ...{ site, environment, keys, now, imagesAt, isProtected: isGuarded },
+      const isWhole = isUntroubled();
+      const reading: Reading = {
+        ...{ site, environment, keys, now, imagesAt, isWhole, isProtected: isGuarded },
         published: (await published()).get(environment) ?? NOTHING_PUBLISHED,
-        timelines: isGuarded ? await slot.timelines(keys, now) : [],
+        timelines: isGuarded ? await slot.timelines(keys, now, isWhole) : [],
         check: (ref) => check(ref, keys),
-      });
+      };
+      return viewOf(reading, slot.settled(reading));
     };
     const view = read();
     slot.last = { mark, keys, view };
@@ -86,11 +93,11 @@ export function openViews(site: Omit<Site, 'changes'>): Views {
   return { of, published, close };
 }
 
-function viewOf(reading: Reading): View {
+function viewOf(reading: Reading, find: View['change']): View {
   const [changes, lists] = [remembering<Change | undefined>(), remembering<readonly Change[]>()];
   const view: View = {
     ...reading,
-    change: (set) => changes(set, () => changeOf(reading, set)),
+    change: (set) => changes(set, () => find(set)),
     kept: (name, make) => lists(name, () => make(view)),
   };
   return view;

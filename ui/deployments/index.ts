@@ -4,6 +4,7 @@
 // - change.ts is the page of one change: blocked.ts says what to do, content.ts what it holds.
 // - cluster.ts shows an environment in the cluster, with the tables of live.ts. workloads.ts and logs.ts are the pages below it.
 import { closeCluster, type LogReader, openLogs } from '../cluster/index.ts';
+import { environmentsOf } from '../records/index.ts';
 import type { Route, Section, Site } from '../site/index.ts';
 import { deploymentsAnswer } from './api.ts';
 import { changePage } from './change.ts';
@@ -14,8 +15,19 @@ import { workloadPage, workloadsPage } from './workloads.ts';
 
 const get = (path: string, handle: Route['handle']): Route => ({ method: 'GET', path, handle });
 
+/** Reads the timelines and the running changes after a start, so that the first visitor need not wait for them. */
+async function warm(site: Site, signal: AbortSignal): Promise<void> {
+  await site.records.catchUp();
+  for (const environment of environmentsOf(site, 'all'))
+    if (!signal.aborted) await site.changes.running(environment);
+  if (!signal.aborted) await site.changes.waiting('all');
+}
+
 export function deploymentsSection(site: Site, logs: LogReader = openLogs()): Section {
   const base = '/ui/deployments/:environment';
+  const closing = new AbortController();
+  // The first page reports a failure, because it asks the same.
+  warm(site, closing.signal).catch(() => undefined);
   return {
     routes: [
       get('/ui/deployments', (visit) => listPage(site, visit)),
@@ -28,6 +40,9 @@ export function deploymentsSection(site: Site, logs: LogReader = openLogs()): Se
       get('/v1/deployments', (visit) => deploymentsAnswer(site, visit)),
     ],
     style: STYLE,
-    close: async () => closeCluster(site),
+    async close() {
+      closing.abort();
+      closeCluster(site);
+    },
   };
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { ApprovedSet } from '../../../engine/approved/set.ts';
+import { eventStatements } from '../../../engine/delivery/statements.ts';
 import { openRecent, requesterText } from '../../../ui/changes/index.ts';
 import type { ApprovalState, Change } from '../../../ui/site/index.ts';
 import { newSigner } from '../../attest/fixture.ts';
@@ -164,6 +165,31 @@ describe('a change in a protected environment', () => {
     expect((await site.changes.find('production', one.set))?.note).toBe(
       'Its release no longer counts: bob revoked it.',
     );
+  });
+
+  it('is known from a snapshot, which leaves out the sets that ended long ago', async () => {
+    const [old, one] = [check('0', 200), check('1', 150)];
+    const about = { environment: 'production', cluster: {}, time: ago(1) };
+    const snapshot = eventStatements(startOf(one, 149), about, { id: 'a', covers: 4 }).map((text) =>
+      Buffer.from(text),
+    );
+    const records = [
+      old,
+      started(old, 199),
+      one,
+      started(one, 149, old),
+      ...snapshot,
+      applied(one, 0.5),
+      events([{ kind: 'enrolled', time: ago(0.1) }]),
+    ];
+    const { stages, site } = await openWorld({ records });
+    expect([...((await site.changes.timelines('production'))[0]?.timeline.started.keys() ?? [])]).toEqual([
+      one.set,
+    ]);
+    expect(await stages()).toEqual([
+      'web 1: applied (checked, released, applied)',
+      'web 0: superseded (checked, released, started, superseded)',
+    ]);
   });
 
   it('names the clusters in which it is not in force, and forgets a cluster that was rebuilt', async () => {

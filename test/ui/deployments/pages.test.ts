@@ -121,7 +121,7 @@ describe('the pages of deployments', () => {
       expect(words).toContain(text);
     const unread = deploymentsSection({
       ...site,
-      records: { ...site.records, progress: () => ({ done: 0, total: 500 }) },
+      records: { ...site.records, progress: () => ({ done: 0, total: 5_000 }) },
     });
     expect(wordsOf(await visit(unread, '/ui/deployments'))).toMatch(
       /^Deployments The list of changes is incomplete(?!.*No change waits)/,

@@ -10,7 +10,7 @@ import type { DeliveryEvent, Start } from '../../../engine/delivery/events.ts';
 import { appliedStatement, eventStatements } from '../../../engine/delivery/statements.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
 import { openChanges } from '../../../ui/changes/index.ts';
-import { closeCluster, type LogReader } from '../../../ui/cluster/index.ts';
+import type { LogReader } from '../../../ui/cluster/index.ts';
 import { deploymentsSection } from '../../../ui/deployments/index.ts';
 import { openPeople } from '../../../ui/people/index.ts';
 import { openRecordIndex } from '../../../ui/records/index.ts';
@@ -168,7 +168,7 @@ export async function openWorld(given: Given = {}) {
   await index.catchUp();
   const section = deploymentsSection(site, given.logs);
   opened.push(async () => {
-    closeCluster(site);
+    await section.close?.();
     for (const one of [site.changes, real, index, sources]) await one.close();
   });
   return {
