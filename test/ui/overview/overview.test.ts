@@ -359,7 +359,7 @@ describe('health', () => {
     const gap = gapStatement({ time, cause: 'off', from: time, to: time, environments: ['production'] });
     const { health } = await summaryOf(overviewSection(await siteWith({ records: [Buffer.from(gap)] })));
     expect(health.checks.at(-1)).toMatchObject({
-      part: 'Coverage',
+      part: 'Earlier coverage',
       state: 'warning',
       text: expect.stringContaining('switched off'),
     });

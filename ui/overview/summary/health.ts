@@ -74,10 +74,10 @@ async function ofCoverage({ records }: Site, { now }: Question): Promise<readonl
   const outcome = row && outcomeOf(parseJson(Buffer.from(row.payload).toString('utf8')));
   return [
     {
-      part: 'Coverage',
+      part: 'Earlier coverage',
       state: 'warning',
       text: `The guard had a gap in the last 7 days: ${outcome ?? `see entry ${gap.entry} of the ledger`}.`,
-      next: 'run countersign audit to find the changes that were made in that time',
+      next: 'run countersign records list --type coverage-gap, and compare the times with the audit log of the cluster',
     },
   ];
 }
@@ -91,8 +91,8 @@ const PLAIN: Readonly<Record<HealthState, string>> = {
 
 /** Parts are reduced to fixed names, because the name of a record source can be an address. */
 const PARTS = [
-  [/ledger/i, 'Ledger'],
-  [/certificate|^CA\b/i, 'Certificates'],
+  [/ledger|disk|checkpoint/i, 'Ledger'],
+  [/certificate|authority|\bCA\b/i, 'Certificates'],
 ] as const;
 
 const withoutDetails = (checks: readonly HealthCheck[]): readonly HealthCheck[] =>
