@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A check that records to a ledger in PostgreSQL, and what is read of it later: replay, reports, a summary.
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { findInstallation } from '../../project/installation.ts';
+import { locateLedger } from '../../project/ledger/place.ts';
+import { findProject } from '../../project/project.ts';
+import { inThreads } from '../../ui/compliance/runners.ts';
 import { temporaryFolders } from '../attest/fixture.ts';
 import { countersign, type Outcome } from '../cli/world.ts';
 import { HAS_POSTGRES, type Server, startServer } from './server.ts';
@@ -75,6 +81,27 @@ suite('a Project whose ledger is in PostgreSQL', () => {
       exit: 0,
       out: 'replayed 2 records: 2 the same, 0 differ\nverified 2 records: 2 hold, 0 do not\n',
       err: '',
+    });
+  }, 60_000);
+
+  it('is assessed by the thread of the compliance pages', async () => {
+    const installation = findInstallation();
+    const found = findProject(at('countersign.yaml'), openYamlReader(installation.toolchain));
+    const place = locateLedger({ state: undefined, url: undefined }, found);
+    const setting = {
+      found,
+      place,
+      installation,
+      host: { env: {}, homeDirectory: root, userId: undefined },
+      scope: 'all',
+    } as const;
+    const period = { from: Date.parse('2026-11-24'), to: undefined };
+    const outcome = await inThreads(() => undefined).assess(
+      { work: 'assess', setting, period, edition: 0, now: new Date('2026-11-25') },
+      { signal: new AbortController().signal, onProgress: () => undefined },
+    );
+    expect(outcome).toMatchObject({
+      answer: { whole: { cells: [{ environment: 'test', decisions: 2, invalid: 0 }] } },
     });
   }, 60_000);
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { RecordedFinding } from '../../../engine/record/predicate.ts';
 import type { Assessed } from '../../../ui/compliance/result.ts';
 import type { Runners } from '../../../ui/compliance/runners.ts';
+import { assessAll } from '../../../ui/compliance/work/assess.ts';
+import { settingOf } from '../../../ui/compliance/work/setting.ts';
 import { bodyOf, type Decided, NOW, record, visitorWith, wordsOf } from '../site.ts';
 import { bytesOf, gap, openWorld, PROJECT, RUNNERS } from './world.ts';
 
@@ -302,6 +305,28 @@ describe('an assessment', () => {
     expect(wordsOf(await pages.ready(HOME))).toMatch(
       /\(last assessment\) .* The last attempt at a newer one failed\. The ledger is damaged/,
     );
+  });
+});
+
+describe('the key ui.frameworks', () => {
+  it('must not list two frameworks with one name', async () => {
+    const found = world.site.found();
+    const twice = found && {
+      ...found,
+      project: { ...found.project, ui: { frameworks: ['acme.yaml', './acme.yaml'] } },
+    };
+    const setting = { ...settingOf(world.site, 'all'), found: twice };
+    const question = {
+      work: 'assess',
+      setting,
+      period: { from: undefined, to: undefined },
+      edition: 0,
+      now: NOW,
+    } as const;
+    await expect(assessAll(question, () => undefined)).rejects.toMatchObject({
+      code: 'POLICY_METADATA',
+      message: 'two frameworks have the name "acme"',
+    });
   });
 });
 

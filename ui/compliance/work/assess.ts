@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assesses all frameworks in one reading of the ledger, for each environment and for each project in it.
+
 import type { Enforcement } from '../../../engine/decide/enforcement.ts';
+import { EngineError } from '../../../engine/error.ts';
 import { placeOf } from '../../../pages/escape/place.ts';
 import {
   type AssessedFramework,
@@ -10,6 +12,7 @@ import {
   type LedgerQuestion,
 } from '../../../reports/controls/assess.ts';
 import { type Counter, causesIn, emptyCounter, proofsIn } from '../../../reports/controls/counter.ts';
+import type { Framework } from '../../../reports/controls/framework.ts';
 import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
 import { stagesIn } from '../../../reports/rules/schedule.ts';
 import { repositoryOf } from '../../records/owners.ts';
@@ -51,6 +54,7 @@ export async function assessAll(
   const question = { ...questionOf(setting, span, now), warn };
   const sources = frameworksOf(setting);
   const frameworks = sources.map((source) => frameworkOf(source, question));
+  refuseNamesakes(frameworks);
   const projects = openProjects();
   const collected: Collected = { used: new Map(), isComplete: true };
   const { entries, ...assessed } = await withLedger(
@@ -89,6 +93,17 @@ export async function assessAll(
     exceptions: inOrder([...gaps, ...collected.used.values()]),
     limits: [...limits],
   };
+}
+
+/** The address of a framework is its name, so a second one with that name would lead to the first. */
+function refuseNamesakes(frameworks: readonly Framework[]): void {
+  const second = frameworks.find(
+    ({ name }, place) => frameworks.findIndex((one) => one.name === name) < place,
+  );
+  if (second === undefined) return;
+  throw new EngineError('POLICY_METADATA', `two frameworks have the name ${JSON.stringify(second.name)}`, {
+    hint: 'rename your own, or remove one from ui.frameworks',
+  });
 }
 
 /** The first reading of the ledger takes about a tenth of the time. */
