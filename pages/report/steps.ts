@@ -24,13 +24,19 @@ export function stepsPart(found: Arranged): Part {
   );
 }
 
-/** The items of that list, and the number of findings that are left after them. */
-export function fixSteps({ objects, served }: Arranged): {
+/**
+ * The items of that list, and the number of findings that are left after them.
+ * @param unlisted the number of blocking findings that are not among the objects
+ */
+export function fixSteps(
+  { objects, served }: Arranged,
+  unlisted = 0,
+): {
   readonly steps: readonly Html[];
   readonly left: number;
 } {
   const spots = objects.flat().filter(({ group }) => group.some(isBlocking));
-  const all = findingsIn(spots);
+  const all = findingsIn(spots) + unlisted;
   const alike = [...Map.groupBy(spots, rulesIn).values()].flatMap(([first, ...others]): Alike[] =>
     first === undefined ? [] : [[first, ...others]],
   );

@@ -2,7 +2,7 @@
 // Turns recorded findings into the findings of a report, so that the parts of `check --format html` show them.
 import { type Finding, type FindingObject, objectId } from '../../engine/decide/finding.ts';
 import { isApprovalRule, isWaivable } from '../../engine/people/index.ts';
-import type { RecordedFinding } from '../../engine/record/predicate.ts';
+import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { diffLinesPart, html, type Part, plural, section } from '../../pages/parts/index.ts';
 import { type Arranged, arranged, type Served } from '../../pages/report/arranged.ts';
 import { objectsList } from '../../pages/report/objects.ts';
@@ -22,6 +22,8 @@ export interface Findings {
   readonly found: Arranged;
   /** Findings that were waived, exempted or only recorded. */
   readonly passed: Arranged;
+  /** Findings that the record or the page only counts. */
+  readonly unlisted: NonNullable<DecisionPredicate['omittedFindings']>;
 }
 
 /** An object by its id. A record has only the group, so the version is left empty. */
@@ -30,18 +32,34 @@ function objectOf(id: string): FindingObject {
   return { apiVersion: group === '' ? '' : `${group}/`, kind, namespace, name: name.join('/') };
 }
 
+/** A page with more findings takes too long to make. Each rule gets its share. */
+const MOST_FINDINGS = 200;
+
 export function findingsOf(view: DecisionView): Findings {
   const { decision, explanation } = view;
+  const wanted = [...decision.findings.entries()].filter(
+    ([, one]) => !isApprovalRule(one.rule) || one.waiver !== undefined,
+  );
+  const groups = Map.groupBy(wanted, ([, { rule, result }]) => `${result} ${rule}`);
+  const share = wanted.length <= MOST_FINDINGS ? wanted.length : Math.ceil(MOST_FINDINGS / groups.size);
   const said = new Map<Finding, Explained>();
-  for (const [index, recorded] of decision.findings.entries()) {
-    const explained = explanation.findings[index] ?? {};
-    if (!isApprovalRule(recorded.rule) || recorded.waiver !== undefined)
-      said.set(findingOf(recorded, explained, view), explained);
-  }
+  const unlisted = new Map(decision.omittedFindings?.map((one) => [`${one.result} ${one.rule}`, one]));
+  for (const [key, group] of groups)
+    for (const [place, [index, recorded]] of group.entries()) {
+      const explained = explanation.findings[index] ?? {};
+      if (place < share) said.set(findingOf(recorded, explained, view), explained);
+      else
+        unlisted.set(key, {
+          rule: recorded.rule,
+          result: recorded.result,
+          count: (unlisted.get(key)?.count ?? 0) + 1,
+        });
+    }
   const served = servedOf(view, said);
   const isPassed = ({ result, waiver }: Finding): boolean => result === 'skip' || waiver !== undefined;
   const all = [...said.keys()];
   return {
+    unlisted: [...unlisted.values()],
     found: {
       ...arranged(
         {},
@@ -137,8 +155,8 @@ const countOf = ({ objects }: Arranged): number =>
   objects.flat().reduce((sum, { group }) => sum + group.length, 0);
 
 /** The sections with the findings that block or warn, and with those that were let through. */
-export function findingsSections({ decision, explanation }: DecisionView, { found, passed }: Findings): Part {
-  const omitted = (decision.omittedFindings ?? []).map(
+export function findingsSections({ explanation }: DecisionView, { found, passed, unlisted }: Findings): Part {
+  const omitted = unlisted.map(
     ({ rule, result, count }) =>
       html`<li>${plural(count, 'more finding')} of <a href="${ADDRESSES.rule(rule)}">${rule}</a> (${result})</li>`,
   );
@@ -149,15 +167,17 @@ export function findingsSections({ decision, explanation }: DecisionView, { foun
   const more =
     omitted.length === 0
       ? undefined
-      : html`<div class="note"><p>The record only counts these. The output of the check has them all.</p><ul>${omitted}</ul></div>`;
+      : html`<div class="note"><p>These findings are only counted here. The output of the check has them all.</p><ul>${omitted}</ul></div>`;
   const [all, through] = [countOf(found), countOf(passed)];
   return [
     all === 0 && more === undefined
       ? undefined
       : section(
-          `${plural(all, 'finding')} in ${plural(found.objects.length, 'object')}`,
+          more === undefined
+            ? `${plural(all, 'finding')} in ${plural(found.objects.length, 'object')}`
+            : `The first ${plural(all, 'finding')}`,
           'Each place, and how to fix it.',
-          html`<div class="stack">${lack}${objectsList(found)}${more}</div>`,
+          html`<div class="stack">${lack}${more}${objectsList(found)}</div>`,
         ),
     through === 0
       ? undefined

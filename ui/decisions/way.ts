@@ -32,7 +32,7 @@ export function waySection(view: DecisionView, findings: Findings): Part {
   return section('The way to yes', sentence, html`<ol class="steps">${steps}</ol>${exceptionsPart(view)}`);
 }
 
-function stepsOf(view: DecisionView, { found }: Findings): readonly Html[] {
+function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Html[] {
   const { decision, status, later } = view;
   const code = status.reason?.code;
   if (code === undefined || code === 'record.expired' || decision.phase === 'audit') return [];
@@ -55,7 +55,12 @@ function stepsOf(view: DecisionView, { found }: Findings): readonly Html[] {
   if (code === 'approval.missing') return [approveStep(view, true), again];
   if (code !== 'findings') return later === undefined ? [again] : [];
   if (later?.decision.verdict === 'allow' || status.by.indexed.entry !== view.indexed.entry) return [];
-  const { steps, left } = fixSteps(found);
+  const { steps, left } = fixSteps(
+    found,
+    unlisted
+      .filter(({ result }) => result === 'fail' || result === 'error')
+      .reduce((sum, { count }) => sum + count, 0),
+  );
   const cures = [
     ...new Set(
       decision.findings
@@ -67,7 +72,7 @@ function stepsOf(view: DecisionView, { found }: Findings): readonly Html[] {
     ...steps,
     ...(left === 0
       ? []
-      : [step(`Fix the other ${plural(left, 'finding')}`, 'They are listed below by object.')]),
+      : [step(`Fix the other ${plural(left, 'finding')}`, 'The findings are below, by object.')]),
     ...cures.map((rule) =>
       step(
         rule === 'approval.requester' ? 'Prove who asks for the change' : 'Settle the rejection',

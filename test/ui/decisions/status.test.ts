@@ -323,6 +323,35 @@ describe('access', () => {
   });
 });
 
+describe('a decision without kept inputs', () => {
+  it('names the rule of each finding, and counts those that the page and the record leave out', async () => {
+    const findings = Array.from(
+      { length: 230 },
+      (_, index) =>
+        ({
+          rule: 'images.digest',
+          result: 'fail',
+          severity: 'high',
+          object: `/Pod/shop/${index}`,
+          controls: [],
+        }) as const,
+    );
+    const omittedFindings = [{ rule: 'images.digest', result: 'fail', count: 70 }] as const;
+    const { id } = await world.add(change('many', { with: { verdict: 'deny', findings, omittedFindings } }));
+    const words = wordsOf(await world.get(`/ui/decisions/${id}`));
+    for (const text of [
+      'fix 300 failures',
+      'clears 200, then 100 are left',
+      'Messages are missing: its inputs were not kept',
+      '100 more findings of images.digest',
+      'Not met: Images are named by digest',
+    ])
+      expect(words).toContain(text);
+    const { reasons, omittedReasons } = await world.poll(id);
+    expect([reasons.length, omittedReasons]).toEqual([100, 200]);
+  });
+});
+
 describe('the list', () => {
   it('keeps its filter from page to page, and keeps hostile text as text', async () => {
     const requester = '=<script>1</script>';
