@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which values of an object a page must not show.
+import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { isSecretName } from '../report/excerpt.ts';
 
 /** `all`: no value below is shown. `secret` and `metadata`: the place is a Secret or its metadata, where only known members are shown. */
@@ -21,6 +22,15 @@ export const hidingOf = (value: unknown, given: Hiding): Hiding =>
   given === 'none' && at(value, 'kind') === 'Secret' && at(value, 'apiVersion') !== undefined
     ? 'secret'
     : given;
+
+/** The places in an object at which a rule about secrets has found a credential. No name gives these away. */
+export const credentialsIn = (
+  { findings }: Pick<DecisionPredicate, 'findings'>,
+  id: string,
+): readonly string[] =>
+  findings.flatMap(({ rule, object, path }) =>
+    object === id && rule.startsWith('secrets.') && path ? [path] : [],
+  );
 
 const IN_TEXT = [
   /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,

@@ -15,6 +15,13 @@ export interface YamlLine {
   readonly parent: number;
 }
 
+export interface LineOptions {
+  /** Returns a comment for the value at these steps. */
+  readonly noteOf?: (steps: readonly string[], value: unknown) => string | undefined;
+  /** The pointers of further values to hide. */
+  readonly credentials?: readonly string[];
+}
+
 interface Place {
   readonly steps: readonly string[];
   readonly parent: number;
@@ -23,6 +30,8 @@ interface Place {
 }
 
 const LONGEST = 1000;
+/** A shorter value occurs in too many words. */
+const SHORTEST_SECRET = 4;
 /** These keys come first, as people write them. The others are sorted. */
 const FIRST = ['apiVersion', 'kind', 'metadata', 'name', 'namespace'];
 const PLAIN = /^[A-Za-z_/][\w./@+=-]*(?:[: ][\w./@+=-]+)*$|^\d+(?:[KMGTPE]i|[mkMGTP])$/;
@@ -47,11 +56,10 @@ function scalarOf(value: unknown): string {
 
 /**
  * The lines of an object. The values of Secrets are hidden, and so are values whose name sounds like a password.
- * @param noteOf returns a comment for the value at these steps
  */
 export function yamlLinesOf(
   object: unknown,
-  noteOf: (steps: readonly string[], value: unknown) => string | undefined = () => undefined,
+  { noteOf = () => undefined, credentials = [] }: LineOptions = {},
 ): readonly YamlLine[] {
   const lines: YamlLine[] = [];
   const add = ({ steps, parent }: Place, exact: string, text = exact): number =>
@@ -60,7 +68,8 @@ export function yamlLinesOf(
   /** @param start the text before the value: its indent, and a dash or a key */
   function scalar(start: string, value: unknown, place: Place): void {
     const exact = `${start} ${scalarOf(value)}`;
-    if (place.hiding !== 'none' || exact.includes('PRIVATE KEY-----'))
+    const isFound = credentials.some((pointer) => `${pointerOf(place.steps)}/`.startsWith(`${pointer}/`));
+    if (place.hiding !== 'none' || isFound || exact.includes('PRIVATE KEY-----'))
       add(place, exact, `${start} ${HIDDEN}`);
     else if (typeof value === 'string' && value.includes('\n') && !value.includes('\r')) {
       const parent = add(place, `${start} ${value.endsWith('\n') ? '|' : '|-'}`);
@@ -118,6 +127,17 @@ export function lineAt(lines: readonly YamlLine[], pointer: string): number {
     const index = lines.findIndex((line) => line.pointer === rest || line.pointer.startsWith(`${rest}/`));
     if (index >= 0) return index;
   }
-  const kind = lines.findIndex((line) => line.pointer === '/kind');
-  return Math.max(0, kind);
+  return Math.max(
+    0,
+    lines.findIndex((line) => line.pointer === '/kind'),
+  );
+}
+
+/** Removes the hidden values of these lines from a message, because a rule may quote them. */
+export function withoutHidden(message: string, lines: readonly YamlLine[]): string {
+  const values = lines
+    .filter(({ text }) => text.endsWith(HIDDEN))
+    .map(({ text, exact }) => exact.slice(text.length - HIDDEN.length).replace(/^"|"$/g, ''))
+    .filter((value) => value.length >= SHORTEST_SECRET);
+  return withoutPasswords(values.reduce((rest, value) => rest.replaceAll(value, HIDDEN), message));
 }

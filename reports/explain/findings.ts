@@ -10,7 +10,16 @@ import { objectOf } from '../../engine/record/set.ts';
 import type { KeptInput } from '../../engine/replay/kept.ts';
 import { judgeAgain } from '../../engine/replay/replay.ts';
 import type { DiffLine } from '../../pages/parts/diff.ts';
-import { changedLines, lineAt, trimmed, type YamlLine, yamlLinesOf } from '../../pages/yaml/index.ts';
+import {
+  changedLines,
+  credentialsIn,
+  HIDDEN,
+  lineAt,
+  trimmed,
+  withoutHidden,
+  type YamlLine,
+  yamlLinesOf,
+} from '../../pages/yaml/index.ts';
 import type { PolicyShelf } from '../replay/shelf.ts';
 import { keptOf, withInputs } from './kept.ts';
 
@@ -73,12 +82,13 @@ export function explainFindings(state: string, decision: DecisionPredicate, shel
       const found = again.get(keyOf(recorded))?.shift();
       const lines = objects.get(recorded.object)?.lines ?? [];
       const isShown = lines.length > 0;
+      const isEditable =
+        isShown && index < MOST_EDITS && credentialsIn(decision, recorded.object).length === 0;
       return {
-        message: found?.message,
+        message: found && messageOf(found, lines),
         remedy: found?.remedy,
-        line: isShown ? lineAt(lines, recorded.path ?? '') : undefined,
-        edit:
-          isShown && index < MOST_EDITS ? editOf(found, documents.get(recorded.object), lines) : undefined,
+        line: isShown && recorded.path ? lineAt(lines, recorded.path) : undefined,
+        edit: isEditable ? editOf(found, documents.get(recorded.object), lines) : undefined,
       };
     }),
     // The whole values were needed only to compare lines.
@@ -115,16 +125,24 @@ function objectsOf(
   for (const [id, own] of Map.groupBy(findings, ({ object }) => object)) {
     const document = documents.get(id);
     if (document === undefined) continue;
-    // A rule about secrets has found a credential at a place that no name gives away.
-    const isSafe =
-      document.id !== undefined &&
-      change.operation !== 'CONNECT' &&
-      !own.some(({ rule }) => rule.startsWith('secrets.'));
-    const lines = isSafe && objects.size < MOST_OBJECTS && room > 0 ? yamlLinesOf(document.value) : [];
+    const isShown =
+      document.id !== undefined && change.operation !== 'CONNECT' && objects.size < MOST_OBJECTS && room > 0;
+    const lines = isShown
+      ? yamlLinesOf(document.value, { credentials: credentialsIn({ findings: own }, id) })
+      : [];
     room -= lines.length;
     objects.set(id, { file: document.file, start: document.line, lines });
   }
   return objects;
+}
+
+/** The message without hidden values. A comparison also quotes the approved value, which is unknown here, so its message is left out. */
+function messageOf({ rule, message, path }: Finding, lines: readonly YamlLine[]): string {
+  const isHidden = ({ pointer, text }: YamlLine): boolean =>
+    text.includes(HIDDEN) && `${pointer}/`.startsWith(`${path}/`);
+  const quotesSecret =
+    rule === 'delivery.content' && path !== undefined && path !== '' && lines.some(isHidden);
+  return quotesSecret ? 'a hidden value differs from the approved one' : withoutHidden(message, lines);
 }
 
 function editOf(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { parse } from 'yaml';
-import { changedLines, lineAt, linesAround, yamlLinesOf } from '../../pages/yaml/index.ts';
+import { changedLines, lineAt, linesAround, withoutHidden, yamlLinesOf } from '../../pages/yaml/index.ts';
 
 const textOf = (value: unknown): string =>
   `${yamlLinesOf(value)
@@ -46,6 +46,15 @@ describe('the lines of an object', () => {
     ['a private key', { a: '-----BEGIN PRIVATE KEY-----\nhunter2\n' }],
   ])('hide the values of %s', (_, value) => {
     expect([textOf(value).includes('hunter2'), textOf(value).includes('(hidden)')]).toEqual([false, true]);
+  });
+
+  it('hide a credential that a rule has found, also in a message that quotes it', () => {
+    const lines = yamlLinesOf(
+      { data: { config: 'AKIA"1234', configs: 'open' } },
+      { credentials: ['/data/config'] },
+    );
+    expect(lines.map(({ text }) => text)).toEqual(['data:', '  config: (hidden)', '  configs: open']);
+    expect(withoutHidden('given "AKIA\\"1234", not open', lines)).toBe('given "(hidden)", not open');
   });
 
   it('show the name of a Secret that an object refers to', () => {

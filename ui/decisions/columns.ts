@@ -92,7 +92,10 @@ const columnsOf = (readOf: ReadOf): readonly Column<IndexedRecord>[] => [
     ({ environment }) => environment && html`<span class="decision-place">${environment}</span>`,
   ),
   page('Rules', rulesPart),
-  page('Asked by', ({ requester }) => requester && requesterText(requester)),
+  page(
+    'Asked by',
+    ({ requester }) => requester && html`<span class="decision-asker">${requesterText(requester)}</span>`,
+  ),
   page('Time', ({ time }) => (time === undefined ? undefined : timePart(time))),
   ...(['id', 'entry', 'time', 'phase'] as const).map((name) => csv(name, (record) => record[name])),
   csv('claimed verdict', ({ verdict, isPending }) => (isPending ? 'pending' : verdict)),

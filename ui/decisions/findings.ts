@@ -91,7 +91,9 @@ function findingOf(
   return {
     ...recorded,
     object: objectOf(object),
-    message: explained.message ?? (isOwn && title ? title : `Not met: ${title ?? rule}`),
+    message:
+      explained.message?.replace(/(@sha256:\w{12})\w{52}/g, '$1…') ??
+      (isOwn && title ? title : `Not met: ${title ?? rule}`),
     ...(remedy !== undefined && { remedy }),
     ...(location && { location }),
   };
@@ -116,9 +118,11 @@ function servedOf(view: DecisionView, said: ReadonlyMap<Finding, Explained>): Se
         decision.phase === 'check' && kept
           ? `The object begins at ${kept.file === '-' ? 'standard input' : kept.file}:${kept.start}. `
           : '';
-      const paths = [...new Set(group.map(({ path }) => path || 'the whole object'))].join(', ');
+      const paths = [
+        ...new Set(group.map(({ path }) => (path ? `At ${path}` : 'About the whole object'))),
+      ].join('. ');
       return lines.length === 0
-        ? html`<figure><figcaption>${origin}At ${paths}</figcaption></figure>`
+        ? html`<figure><figcaption>${origin}${paths}</figcaption></figure>`
         : html`<figure class="decision-lines"><figcaption>${origin}Lines of the kept copy:</figcaption><pre>${lines}</pre></figure>`;
     },
     moreOf: (group) => moreOf(group, group.map((one) => said.get(one)?.edit).find(Boolean), view),

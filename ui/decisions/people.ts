@@ -67,7 +67,7 @@ export function exceptionPart(id: string, { gathered, decision }: DecisionView):
   const signed = gathered?.signed.find((one) => one.id === id);
   if (signed?.kind === 'break-glass') {
     const { incident, reason, until } = signed.statement.predicate;
-    return html`<p>Break-glass by ${signed.person} for the incident ${incident}, until ${timePart(until)}: “${reason}”</p>`;
+    return html`<p>Break-glass by ${signed.person} for the incident ${incident}, until ${timePart(until)}${reason === undefined ? '.' : `: “${reason}”`}</p>`;
   }
   if (signed?.kind !== 'waiver')
     return html`<p>Signed for in <code>sha256:${id}</code>. This server has no valid copy of that statement.</p>`;

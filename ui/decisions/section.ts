@@ -13,6 +13,7 @@ const STYLE = `
 .decision-lines pre span { padding-left: 2.75rem; text-indent: -2rem; }
 .problem > .diff { grid-column: 1 / -1; margin-block: .375rem; } .steps .buttons { margin-top: .75rem; }
 .decision-list { padding-block: 1.5rem 2rem; border-top: 1px solid var(--hair); } .decision-list .mark, .decision-place { white-space: nowrap; }
+@media (min-width: 72rem) { .decision-asker { display: block; min-width: 10rem; } }
 .diff pre { word-break: break-all; }
 .decision-more { order: 1; flex-basis: 100%; } .decision-more summary { font-size: .875rem; color: var(--pen); }`;
 

@@ -6,7 +6,7 @@ import { normalFormOf } from '../../engine/record/normal.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { oldOf } from '../../engine/review/earlier.ts';
 import { diffLinesPart, fold, html, type Part, plural, shortDigest } from '../../pages/parts/index.ts';
-import { changedLines } from '../../pages/yaml/index.ts';
+import { changedLines, credentialsIn } from '../../pages/yaml/index.ts';
 import { keptOf } from '../../reports/explain/kept.ts';
 import { bounded, type ObjectDiff } from './compare.ts';
 import { linesOfForm } from './contents.ts';
@@ -31,10 +31,10 @@ export function admissionDiffOf(state: string, decision: DecisionPredicate): Adm
   } = listed;
   if (document === undefined || form === undefined || hash('sha256', form) !== digest)
     return 'the kept object does not match its record';
-  const old = oldOf(kept.change);
+  const [old, credentials] = [oldOf(kept.change), credentialsIn(decision, id)];
   const lines = changedLines(
-    old ? linesOfForm(normalFormOf({ ...document, ...old })) : [],
-    linesOfForm(form),
+    old ? linesOfForm(normalFormOf({ ...document, ...old }), credentials) : [],
+    linesOfForm(form, credentials),
   );
   return {
     id,

@@ -7,7 +7,7 @@ import { parseExact } from '../../engine/record/canonical.ts';
 import { normalFormOf } from '../../engine/record/normal.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { objectOf } from '../../engine/record/set.ts';
-import { type YamlLine, yamlLinesOf } from '../../pages/yaml/index.ts';
+import { credentialsIn, type YamlLine, yamlLinesOf } from '../../pages/yaml/index.ts';
 import { keptOf } from '../../reports/explain/kept.ts';
 
 /** A recorded set, and the normal forms of its objects if a bundle has them. */
@@ -34,15 +34,20 @@ export function contentsOf(state: string, { decision, bundled }: Side): Contents
   };
   return (id, digest) => {
     const form = bundled?.get(id) ?? keptForm(id);
-    return form !== undefined && hash('sha256', form) === digest ? linesOfForm(form) : undefined;
+    return form !== undefined && hash('sha256', form) === digest
+      ? linesOfForm(form, credentialsIn(decision, id))
+      : undefined;
   };
 }
 
 /** The lines of an object in its normal form. */
-export function linesOfForm(form: Uint8Array): readonly YamlLine[] {
+export function linesOfForm(form: Uint8Array, credentials: readonly string[]): readonly YamlLine[] {
   const value = parseExact(form);
   const isSecret = at(value, 'kind') === 'Secret' && at(value, 'apiVersion') === 'v1';
-  return yamlLinesOf(isSecret && isRecord(value) ? withKeys(value) : value, amountOf);
+  return yamlLinesOf(isSecret && isRecord(value) ? withKeys(value) : value, {
+    noteOf: amountOf,
+    credentials,
+  });
 }
 
 /** The normal form of a Secret lists the names of its keys. They are shown as people write them, each with a hidden value. */

@@ -12,6 +12,7 @@ import {
   timePart,
 } from '../../pages/parts/index.ts';
 import { objectName } from '../../pages/report/words.ts';
+import { HIDDEN } from '../../pages/yaml/index.ts';
 import { type Diff, type ObjectDiff, type ObjectState, STATES } from './compare.ts';
 
 type Compared = Extract<Diff, { kind: 'compared' }>;
@@ -135,8 +136,6 @@ function coverPart({ set, objects, hasSecrets }: Compared): Html {
       : 'Each object shown matches its digest in the record. It is in the form that the digest covers: sorted, and without comments. ',
     html`The set is <code>sha256:${set}</code>.`,
     hasSecrets ? ' The digest covers the names of a Secret’s keys, but not their values.' : undefined,
-    shown.some(({ text }) => text.includes('(hidden)'))
-      ? ' Values that may be secrets are hidden.'
-      : undefined,
+    shown.some(({ text }) => text.includes(HIDDEN)) ? ' Values that may be secrets are hidden.' : undefined,
   ]}</small></p>`;
 }

@@ -20,6 +20,7 @@ import {
   tablePart,
 } from '../../pages/parts/index.ts';
 import { markdownPart } from '../../pages/rules/markdown.ts';
+import { PATHS } from '../compliance/addresses.ts';
 import { isCounted, verifiedTable } from '../decisions/index.ts';
 import {
   ADDRESSES,
@@ -106,7 +107,7 @@ function leadOf({ catalogue, rule }: RuleView): Part {
     : html`It ${parts.map((part, index) => [index === 0 ? '' : '; it ', part])}.`;
 }
 
-function textPart({ rule: { markdown, controls }, catalogue }: RuleView): Part {
+function textPart({ rule: { markdown, controls, origin }, catalogue }: RuleView): Part {
   if (markdown === undefined)
     return html`<p>This server has no description. Run <code>countersign explain RULE --policy FOLDER</code> where the policy is.</p>`;
   const target = (written: string): string | undefined => {
@@ -116,7 +117,15 @@ function textPart({ rule: { markdown, controls }, catalogue }: RuleView): Part {
   };
   // The page has the title and the severity above, and its own headings come before those of the text.
   const text = markdown.replace(/^# .*\s*(?:\*\*Severity\*\* .*)?/, '');
-  const links = html`${listed(controls.map((control) => html`<code>${control}</code>`))}<br><a href="${ADDRESSES.compliance()}">See whether they hold</a>`;
+  // The frameworks of the user's own rules need not have pages.
+  const links = listed(
+    controls.map((control) => {
+      const [framework = '', ...id] = control.split(':');
+      return origin === 'shipped'
+        ? html`<a href="${PATHS.control(framework, id.join(':'))}">${control}</a>`
+        : control;
+    }),
+  );
   return html`<div class="stack"><div class="prose policy-text">${markdownPart(text, target, 3)}</div>${controls.length === 0 ? undefined : facts([['Controls', links]])}</div>`;
 }
 
