@@ -7,4 +7,4 @@ export type PackOrder = { readonly from: string; readonly to: string } & (
 );
 
 /** The most decisions of a pack, changes of a sample, and bytes of the files of either. */
-export const PACK_BOUNDS = { records: 5_000, sample: 200, bytes: 96 << 20 } as const;
+export const PACK_BOUNDS = { records: 2_000, sample: 200, bytes: 48 << 20 } as const;
