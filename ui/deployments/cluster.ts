@@ -53,8 +53,20 @@ export function clusterSections(view: ClusterView, environment: string, visitor:
   ];
 }
 
-/** The health of some workloads, as a heading. */
-export function healthHeading(state: EnvironmentState, workloads = state.workloads): string {
+/** Sentences for the top of a page, so that a calm ledger does not hide trouble in the cluster. */
+export function alarmPart(view: ClusterView, environment: string): Part {
+  if (view.kind !== 'read') return undefined;
+  const drift = driftIn(view);
+  const sentences = [
+    ...(view.state.workloads.some(isUnwell) ? [`${healthHeading(view.state)}.`] : []),
+    ...(drift.state === 'differs' ? [drift.text] : []),
+  ];
+  return sentences.map((text) => html` <a href="${ADDRESSES.workloads(environment)}">${text}</a>`);
+}
+
+/** The health of the workloads, as a heading. */
+export function healthHeading(state: EnvironmentState): string {
+  const { workloads } = state;
   const [unwell, all] = [workloads.filter(isUnwell).length, plural(workloads.length, 'workload')];
   if (unwell > 0) return `${unwell} of ${all} ${unwell === 1 ? 'is' : 'are'} not ready`;
   if (troublesPart(state, 'workloads').length > 0) return 'Some workloads are unknown';

@@ -33,7 +33,7 @@ import {
   withQuery,
 } from '../site/index.ts';
 import { changesCsv } from './api.ts';
-import { clusterSections } from './cluster.ts';
+import { alarmPart, clusterSections } from './cluster.ts';
 import { type ChangesQuery, changesQuery, gapOf, visibleEnvironment } from './query.ts';
 import { ablePart, changeLink, changesTable, isBlocked } from './table.ts';
 
@@ -78,20 +78,21 @@ export async function listPage(site: Site, visit: Visit): Promise<Reply> {
       ? undefined
       : [
           refusedSection(await site.changes.refused(environment)),
-          runningSection(await site.changes.running(environment), listing),
           clusterSections(view, environment, visit.visitor),
+          runningSection(await site.changes.running(environment), listing),
         ];
+  const [top, alarm] = [await topOf(listing), view && environment && alarmPart(view, environment)];
   const title = environment === undefined ? 'Deployments' : `Deployments in ${environment}`;
   return {
     kind: 'page',
     title,
     current: 'deployments',
     isLive: true,
-    main: [await topOf(listing), changesSection(listing), own],
+    main: [headline({ ...top, lead: [top.lead, alarm] }), changesSection(listing), own],
   };
 }
 
-async function topOf(listing: Listing): Promise<Part> {
+async function topOf(listing: Listing): Promise<Parameters<typeof headline>[0]> {
   const { site, visit, environment, query, changes } = listing;
   const { project, stage } = query;
   const waiting = (await site.changes.waiting(query.scope)).filter(
@@ -108,7 +109,7 @@ async function topOf(listing: Listing): Promise<Part> {
   };
   const gap = gapOf(site);
   if (gap !== undefined)
-    return headline({ ...top, title: 'The list of changes is incomplete', lead: `${capitalised(gap)}.` });
+    return { ...top, title: 'The list of changes is incomplete', lead: `${capitalised(gap)}.` };
   const about = (one: Change): Part =>
     html`${changeLink(one)}${environment === undefined ? ` in ${one.environment}` : ''}`;
   const [oldest] = waiting;
@@ -117,25 +118,25 @@ async function topOf(listing: Listing): Promise<Part> {
     const all = html` <a href="${addressOf(listing, { stage: 'waiting' })}">Show all that wait.</a>`;
     const other = isNewest ? changes.find((one) => isBlocked(one) && one.stage !== 'waiting') : undefined;
     const lead = html`${about(oldest)} has waited since ${timePart(oldest.since)}. ${oldest.note}${ablePart(oldest, visit.visitor)}${waiting.length > 1 ? all : undefined}${other && html` ${about(other)} is blocked too.`}`;
-    return headline({
+    return {
       ...top,
       title: `${plural(waiting.length, 'change')} ${waiting.length === 1 ? 'waits' : 'wait'} for approval`,
       lead,
-    });
+    };
   }
   const shown = isNewest ? (changes.find(isBlocked) ?? changes[0]) : undefined;
   if (shown === undefined)
-    return headline({
+    return {
       ...top,
       title: 'No change waits for approval',
       lead: 'A change is one set of objects in one environment, from its first check to its end.',
-    });
+    };
   const title = isBlocked(shown) ? `${shown.name} is blocked` : 'No change waits for approval';
-  return headline({
+  return {
     ...top,
     title,
     lead: html`${isBlocked(shown) ? '' : 'The latest change is '}${about(shown)}. ${shown.note}`,
-  });
+  };
 }
 
 function changesSection(listing: Listing): Part {

@@ -5,5 +5,6 @@ export const STYLE = `
 .deploy-log { padding-block: 1.5rem; border-top: 1px solid var(--hair); } .deploy-log .log { min-height: 8rem; }
 @media (min-width: 46rem) {
   .deploy-changes .sheet tbody th { min-width: 11.5rem; } .deploy-changes .sheet [data-label="Stage"] { width: 28%; }
+  .sheet [data-label="Revision"] { min-width: 12rem; }
   .deploy-changes .sheet [data-label="Environment"] { overflow-wrap: break-word; }
 }`;

@@ -175,7 +175,7 @@ function matchSection({ match, images }: Workload, environment: string): Part {
   const sentence =
     match.state === 'differs'
       ? 'Apply the approved change again, or have this version approved.'
-      : 'The stored object is compared, apart from its number of replicas.';
+      : 'The number of replicas is never compared, because autoscalers change it.';
   return section(
     'Compared with the approval',
     sentence,

@@ -91,6 +91,9 @@ describe('the comparison with what was approved', () => {
       differing: 3,
       workloads: 5,
     });
+    expect(wordsOf(await get('/ui/deployments/production'))).toContain(
+      '2 of 6 workloads are not ready. 3 of 5 workloads are not as approved. All environments',
+    );
     const requests = cluster.asked.length;
     for (const path of ['', '/workloads', '/workloads?format=csv', '/workloads/Deployment/shop/changed'])
       expect(bodyOf(await get(`/ui/deployments/production${path}`))).toMatch(
