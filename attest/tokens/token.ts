@@ -20,6 +20,11 @@ export interface TokenIssuer {
   readonly audience: string;
   readonly kind: IssuerKind;
   readonly keyring: Keyring;
+  /**
+   * Refuses a token whose nonce can be the digest of a statement. A file that was signed by login contains such a token, so each reader of
+   * the file could otherwise pose as its signer.
+   */
+  readonly refusesSignatures?: boolean;
 }
 
 /** The facts that a valid token proves. Times are RFC 3339 in UTC. */
@@ -53,6 +58,8 @@ export const TOKEN_SKEW_MS = 60_000;
 /** The longest allowed lifetime of a token, which limits how long used ids must be remembered. */
 export const MAX_LIFE_MS = 24 * 60 * 60_000;
 const MAX_ID = 1_024;
+/** A SHA-256 in base64url. */
+const DIGEST = /^[\w-]{43}$/;
 
 /**
  * Verifies an OIDC id token. The checks run in this order: shape, header, issuer, key, signature, audience, time, claims. The reader's own
@@ -115,7 +122,7 @@ function verified(
   issuer: TokenIssuer,
   now: Date,
 ): Omit<VerifiedToken, 'keyId' | 'algorithm' | 'digest'> {
-  const { iss, sub, jti } = claims;
+  const { iss, sub, jti, nonce } = claims;
   if (iss !== issuer.issuer) refuse('ISSUER', `the token comes from issuer ${quoted(iss)}`);
   checkAudience(claims['aud'], issuer.audience);
   const times = checkTimes(claims, now.getTime());
@@ -123,6 +130,8 @@ function verified(
     return refuse('CLAIMS', 'the token names no subject');
   if (jti !== undefined && (typeof jti !== 'string' || jti === '' || jti.length > MAX_ID))
     return refuse('CLAIMS', `the token has the invalid id ${quoted(jti)}`);
+  if (issuer.refusesSignatures === true && typeof nonce === 'string' && DIGEST.test(nonce))
+    refuse('CLAIMS', 'the token comes from the login of a person, not from a job');
   checkNumbers(claims);
   const facts = factsOf(claims, issuer.kind);
   return {

@@ -7,7 +7,7 @@ import { oidcOf } from '../../engine/context/oidc.ts';
 import type { Project } from '../../engine/context/project.ts';
 import type { Change } from '../../engine/index.ts';
 import { readSource } from '../../project/files/read.ts';
-import { issuerOf } from '../../project/people/issuers.ts';
+import { issuersOf } from '../../project/people/issuers.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 
@@ -22,13 +22,12 @@ export async function readTokens(
   project: Project | undefined,
   io: Io,
 ): Promise<Required<Pick<Change, 'oidc'>>> {
-  const issuers = project?.issuers ?? [];
-  if (issuers.length === 0)
+  const trusted = issuersOf(project ?? {});
+  if (trusted.length === 0)
     throw new UsageError(
       '--id-token needs a Project that trusts an issuer',
       'declare the issuer in the Project under "issuers", with its audience and keys; see docs/tokens.md',
     );
-  const trusted = issuers.map(issuerOf);
   const oidc = [];
   for (const name of new Set(names)) {
     const verdict = await verifyToken(readToken(name, io), trusted, io.now());

@@ -7,14 +7,22 @@ import {
   type Keyring,
   type TokenIssuer,
 } from '../../attest/tokens/index.ts';
-import type { ProjectIssuer } from '../../engine/context/project.ts';
+import type { Project, ProjectIssuer } from '../../engine/context/project.ts';
 import { readSource } from '../files/read.ts';
 
-/** Opens an issuer that the Project states, with its keys. @throws {AttestError} TOKEN_KEYS @throws {EngineError} INPUT_UNREADABLE */
-export const issuerOf = (stated: ProjectIssuer): TokenIssuer => {
-  const { name, issuer, audience, kind } = stated;
-  return { name, issuer, audience, kind, keyring: keyringOf(stated) };
-};
+/**
+ * Opens the issuers whose tokens prove who calls or requests, with their keys.
+ * @throws {AttestError} TOKEN_KEYS @throws {EngineError} INPUT_UNREADABLE
+ */
+export const issuersOf = ({
+  issuers = [],
+  login,
+}: Pick<Project, 'issuers' | 'login'>): readonly TokenIssuer[] =>
+  issuers.map((stated) => {
+    const { name, issuer, audience, kind } = stated;
+    const refusesSignatures = name === login?.issuer;
+    return { name, issuer, audience, kind, keyring: keyringOf(stated), refusesSignatures };
+  });
 
 function keyringOf({ jwks }: ProjectIssuer): Keyring {
   if ('file' in jwks) return fixedKeyring(readSource(jwks.file).bytes);

@@ -4,7 +4,7 @@ import type { TokenIssuer, VerifiedToken } from '../../attest/tokens/index.ts';
 import { fitsAny } from '../../engine/context/names.ts';
 import type { Project } from '../../engine/context/project.ts';
 import type { JobRule } from '../../engine/context/ui.ts';
-import { issuerOf } from '../../project/people/issuers.ts';
+import { issuersOf } from '../../project/people/issuers.ts';
 import { bearerToken } from '../../webhook/checking/caller.ts';
 import { WebhookError } from '../../webhook/error.ts';
 import { type Route, type Sources, UiError, type Visitor } from '../site/index.ts';
@@ -21,7 +21,7 @@ export function openJobs({
     const project = found()?.project;
     if (project === undefined)
       throw refused('the server has no Project, so it trusts no issuer of id tokens');
-    const issuers = opened.get(project) ?? (project.issuers ?? []).map(issuerOf);
+    const issuers = opened.get(project) ?? issuersOf(project);
     opened.set(project, issuers);
     try {
       return visitorOf(await bearerToken(authorization, issuers, host.now()), project);
@@ -33,7 +33,7 @@ export function openJobs({
 
 function visitorOf(token: VerifiedToken, { login, ui }: Project): Visitor {
   const { issuer, subject } = token;
-  // A statement that was signed by login contains its token, and everybody with the repository can read that file.
+  // Any nonce marks the login of a person, who must come through the pages and their roles.
   if (token.name === login?.issuer && token.claims['nonce'] !== undefined)
     throw refused('the token comes from the login of a person, not from a job');
   const scope = scopeOf((ui?.jobs ?? []).filter((rule) => fits(rule, token)));

@@ -9,7 +9,7 @@ import type { ChangeOrigin } from '../../engine/people/index.ts';
 import type { PackedRules } from '../../engine/review/packed.ts';
 import { keepsChanges } from '../../project/changes/keep.ts';
 import { readBehind } from '../../project/changes/make.ts';
-import { issuerOf } from '../../project/people/issuers.ts';
+import { issuersOf } from '../../project/people/issuers.ts';
 import { askedBy } from '../../project/people/standing.ts';
 import type { AskedClaims } from '../claims/scope.ts';
 
@@ -66,7 +66,7 @@ export function checksOf(
       environments: new Map(
         environments.map(({ environment: { name, callers = 'verified' } }) => [name, callers]),
       ),
-      issuers: (project.issuers ?? []).map(issuerOf),
+      issuers: issuersOf(project),
     },
     whoAsks: (tokens) => askedBy(found, { authors: [], tokens }).requester,
     statementsBehind: (ids) => readBehind(new Set(ids), found).map(({ bytes }) => bytes),

@@ -52,6 +52,25 @@ const verified = async (token: string, of = issuers): Promise<VerifiedToken> => 
 };
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
 
+describe('the token inside a statement that was signed by login', () => {
+  const nonce = hash('sha256', 'a statement', 'base64url');
+
+  it('identifies no caller, although other tokens of its issuer do', async () => {
+    const callers = issuers.map((issuer) => ({ ...issuer, refusesSignatures: true }));
+    const asCaller = async (claims: object): Promise<string> =>
+      told(await sign(key, claimsOf(claims)), NOW, callers);
+    expect([await asCaller({ nonce }), await asCaller({ nonce: 'n-0S6' }), await asCaller({})]).toEqual([
+      'CLAIMS the token comes from the login of a person, not from a job',
+      'ok',
+      'ok',
+    ]);
+  });
+
+  it('still verifies as a signature', async () => {
+    expect(await toldOf({ nonce })).toBe('ok');
+  });
+});
+
 describe('a valid token', () => {
   it('of a GitLab job provides its facts, with ids as strings and booleans as booleans', async () => {
     const claims = claimsOf(GITLAB_JOB);
