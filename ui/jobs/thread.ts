@@ -5,13 +5,10 @@ import { Worker } from 'node:worker_threads';
 import { codeOf } from '../../project/cause.ts';
 import { failureEvent, failureOf, type Log } from '../../webhook/log.ts';
 import type { FromThread, JobFailure, Outcome, Runner } from './job.ts';
+import { SPARE_MIB, watchMemory } from './memory.ts';
 
 const MEMORY_MIB = 384;
-/** At its own limit, V8 sometimes aborts the whole process instead of the thread. So that limit is higher, and the thread is measured. */
-const SPARE_MIB = 256;
 const YOUNG_MIB = 24;
-const MIB = 1024 * 1024;
-const MEASURE_EVERY_MS = 50;
 
 const STOPPED: JobFailure = { code: 'JOB_STOPPED', message: 'the work ended without an answer' };
 
@@ -51,15 +48,10 @@ export function inThread<Question, Answer>(
     });
     worker.on('exit', stop);
     signal.addEventListener('abort', stop);
-    // A thread that has not started yet, or has ended, cannot be measured.
-    const measuring = setInterval(async () => {
-      const heap = await worker.getHeapStatistics().catch(() => undefined);
-      if (heap !== undefined && heap.used_heap_size + heap.external_memory > memoryMib * MIB) fail(exhausted);
-    }, MEASURE_EVERY_MS);
+    watchMemory(worker, memoryMib, () => fail(exhausted));
     try {
       return await promise;
     } finally {
-      clearInterval(measuring);
       signal.removeEventListener('abort', stop);
       await worker.terminate();
     }

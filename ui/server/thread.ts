@@ -4,6 +4,7 @@ import { extname } from 'node:path';
 import { SHARE_ENV, Worker } from 'node:worker_threads';
 import { unpackError } from '../../webhook/admission/packed_error.ts';
 import { failureEvent, type Log } from '../../webhook/log.ts';
+import { SPARE_MIB, watchMemory } from '../jobs/memory.ts';
 import type { FromSite, Listening, SiteData, ToSite } from './messages.ts';
 
 /** The worker is beside this file: `.ts` in the source tree, `.js` in the build. */
@@ -12,6 +13,7 @@ const PAUSE_MS = { first: 250, most: 30_000 } as const;
 /** After a thread has run this long, its end counts as the first. */
 const STEADY_MS = 60_000;
 const CLOSE_MS = 5_000;
+const YOUNG_MIB = 24;
 
 export interface ThreadFrame {
   /** The current state of the server, for each start. */
@@ -44,10 +46,19 @@ export async function startThread(frame: ThreadFrame): Promise<SiteThread> {
     return new Promise((resolve, reject) => {
       const ended = Promise.withResolvers<unknown>();
       let cause: unknown = new Error('the thread has ended');
-      const resourceLimits = { maxOldGenerationSizeMb: frame.heapMib };
+      const resourceLimits = {
+        maxOldGenerationSizeMb: frame.heapMib + SPARE_MIB,
+        maxYoungGenerationSizeMb: YOUNG_MIB,
+      };
       // The driver of PostgreSQL reads PGPASSWORD and its other settings from the environment.
       const started = new Worker(file, { workerData: data, env: SHARE_ENV, execArgv: [], resourceLimits });
       worker = started;
+      watchMemory(started, frame.heapMib, () => {
+        cause = Object.assign(new Error('the thread has no memory left'), {
+          code: 'ERR_WORKER_OUT_OF_MEMORY',
+        });
+        void started.terminate();
+      });
       started.on('message', (message: FromSite) => {
         if ('failed' in message) cause = unpackError(message.failed);
         if ('failed' in message || 'isClosed' in message) void started.terminate();
