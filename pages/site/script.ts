@@ -27,7 +27,7 @@ let isEdited = false;
 let state = 'idle';
 main.addEventListener('input', () => { isEdited = true; });
 const isInUse = () =>
-  isEdited || !getSelection().isCollapsed || (document.activeElement !== main && main.querySelector(':focus-visible') !== null);
+  isEdited || main.matches(':active') || !getSelection().isCollapsed || (document.activeElement !== main && main.querySelector(':focus-visible') !== null);
 const openFolds = () => new Map([...main.querySelectorAll('details')].map((one) => [one.firstElementChild.textContent, one.open]));
 
 async function load() {
