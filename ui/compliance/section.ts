@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { setTimeout as sleep } from 'node:timers/promises';
 import { commandLine } from '../../pages/escape/shell.ts';
 import { filterForm, headline, section, type Table } from '../../pages/parts/index.ts';
 import { type Job, unfinishedPage } from '../jobs/index.ts';
@@ -27,6 +28,9 @@ import { inThreads, type Runners } from './runners.ts';
 import { frameworkIn, type Placed, type View, viewOf, withReasons } from './view.ts';
 import { frameworksOf } from './work/setting.ts';
 
+/** A page waits this long for the signed statements. After that it names them by their ids, and the next visit finds them read. */
+const REASONS_MS = 40;
+
 /** The section, and a way to wait until it has no work. */
 export interface ComplianceSection extends Section {
   idle(): Promise<void>;
@@ -46,11 +50,14 @@ export function complianceSection(site: Site, runners: Runners = inThreads(site.
       if (filter.environment !== undefined && !sees(visitor.scope, filter.environment))
         throw notFound('the environment');
       const latest = assessments.latest(visitor.scope, periodIn(query, site.host.now()));
-      if (!('first' in latest))
+      if (!('first' in latest)) {
+        const view = viewOf(latest, filter, query, environmentsOf(site, visitor.scope));
+        const explained = withReasons(view, site.people);
         return reply(
-          await withReasons(viewOf(latest, filter, query, environmentsOf(site, visitor.scope)), site.people),
+          await (wantsCsv ? explained : Promise.race([explained, sleep(REASONS_MS, view)])),
           visit,
         );
+      }
       const { first } = latest;
       if (isFile || wantsCsv) throw unavailable(first);
       const own = path.replace(/:(\w+)/g, (_, name: string) => encodeURIComponent(params[name] ?? ''));
