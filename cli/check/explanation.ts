@@ -5,7 +5,7 @@ import { shellWord } from '../../pages/escape/shell.ts';
 import type { Installation } from '../../project/installation.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import type { Args } from '../args.ts';
-import { RULE_FLAGS } from '../explain/rule_flags.ts';
+import { RULE_FLAGS } from '../flags/rules.ts';
 import { groupByRule } from '../output/groups.ts';
 
 const SWITCHES: ReadonlySet<string> = new Set(['v0-compatible', 'plain-http']);

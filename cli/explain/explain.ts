@@ -7,13 +7,13 @@ import type { Args, Verb } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
+import { RULE_FLAGS } from '../flags/rules.ts';
 import { type Io, mayColour } from '../io.ts';
 import { columnsOf } from '../output/layout.ts';
 import { ruleList } from './list.ts';
 import { terminalText } from './markdown.ts';
 import { RECORD_ID } from './record_id.ts';
 import { rulePage } from './rule.ts';
-import { RULE_FLAGS } from './rule_flags.ts';
 
 export const explain: Verb = {
   name: 'explain',

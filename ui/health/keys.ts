@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The health of everything that expires: the certificates, and the key that signs records.
 import { createPublicKey, X509Certificate } from 'node:crypto';
+import { textAt, textsAt } from '../../attest/members.ts';
 import { durationText } from '../../pages/parts/index.ts';
 import type { HealthCheck } from '../site/index.ts';
 import { checksOf, DAY_MS, type Readings, seriesOf } from './readings.ts';
@@ -42,20 +43,19 @@ export function certificateChecks(readings: Readings): readonly HealthCheck[] {
 
 export function signingKeyCheck({ found, recordKey, now }: Readings): HealthCheck {
   const check = checksOf('Signing key');
-  const keys = found?.project.trust?.keys ?? [];
-  const own = keys.find(({ publicKey }) =>
-    createPublicKey(publicKey).export({ type: 'spki', format: 'der' }).equals(recordKey),
-  );
-  if (own?.uses.includes('record') !== true)
-    return own === undefined && !keys.some(({ uses }) => uses.includes('record'))
-      ? check('good', 'No Project limits the key that signs the records.')
-      : check(
-          'warning',
-          'The Project does not trust the key of this server for records.',
-          'Add the key to trust.keys, with the use "record".',
-        );
+  const keys = (found?.project.trust?.keys ?? []).filter((key) => textsAt(key, 'uses').includes('record'));
+  if (keys.length === 0) return check('good', 'No Project limits the key that signs the records.');
+  const derOf = (key: unknown): Buffer =>
+    createPublicKey(textAt(key, 'publicKey') ?? '').export({ type: 'spki', format: 'der' });
+  const own = keys.find((key) => derOf(key).equals(recordKey));
+  if (own === undefined)
+    return check(
+      'warning',
+      'The Project does not trust the key of this server for records.',
+      'Add the key to trust.keys, with the use "record".',
+    );
   const end = Math.min(
-    ...[own.notAfter, own.revokedAt].flatMap((time) => (time === undefined ? [] : Date.parse(time))),
+    ...['notAfter', 'revokedAt'].flatMap((name) => textAt(own, name) ?? []).map(Date.parse),
   );
   return Number.isFinite(end)
     ? expiryCheck(
