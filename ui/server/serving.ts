@@ -17,6 +17,7 @@ import type { FromSite, Listening, SiteData, ToSite } from './messages.ts';
 import { openPort } from './port.ts';
 import { answerPublic } from './public.ts';
 import { openSender } from './reply.ts';
+import { warmUp } from './warming.ts';
 
 export interface Serving extends Listening {
   /** Follows a change of the server. */
@@ -83,6 +84,7 @@ export async function startServing(
   opened.resolve(
     (request, response) => answerPublic(request, response, assets) || app.handle(request, response),
   );
+  await warmUp(sections);
   return {
     port: port.number,
     oneTimeAddress: app.oneTimeAddress,
