@@ -126,7 +126,13 @@ describe('the chart', () => {
   });
 
   it('renders the same without the values that an earlier release lacks', async () => {
-    const lacking = { signedProject: null, registries: null, bootstrapNamespaces: null, owners: null };
+    const lacking = {
+      signedProject: null,
+      registries: null,
+      bootstrapNamespaces: null,
+      owners: null,
+      ui: null,
+    };
     expect(await renderChart(renderer, [EVERYTHING, JSON.stringify(lacking)])).toBe(everything);
   });
 
@@ -159,5 +165,86 @@ describe('the chart', () => {
     expect(Object.keys(properties)).toEqual([...values, 'global', 'enabled']);
     const manual = textOf('deploy/README.md');
     expect(values.filter((value) => !new RegExp(`\`${value}[\`.]`).test(manual))).toEqual([]);
+  });
+});
+
+describe('the pages in the chart', () => {
+  const render = async (ui: object): Promise<readonly ChartObject[]> => {
+    const project = `${parse(EVERYTHING).project}login: {issuer: work}\n`;
+    return objectsOf(
+      await renderChart(renderer, [EVERYTHING, JSON.stringify({ project, ui: { enabled: true, ...ui } })]),
+    );
+  };
+  const flagsOf = (objects: readonly ChartObject[]): readonly string[] =>
+    podOf(objects).args.filter((one) => one.startsWith('--ui-'));
+  const addedTo = (objects: readonly ChartObject[]): readonly string[] => {
+    const namesOf = (all: readonly ChartObject[]) =>
+      new Set(rightsOf(all).map(({ verb, resource }) => `${verb} ${resource}`));
+    return [...namesOf(objects).difference(namesOf(objectsOf(everything)))].sort();
+  };
+  const READING = [
+    'create subjectaccessreviews',
+    'get pods',
+    ...'applications events helmreleases kustomizations rollouts'.split(' ').map((name) => `list ${name}`),
+  ];
+
+  it('stay inside the pod without an address, and may only read', async () => {
+    const objects = await render({});
+    expect([flagsOf(objects), objects.length, addedTo(objects)]).toEqual([
+      ['--ui-listen=127.0.0.1:8080'],
+      objectsOf(everything).length,
+      READING,
+    ]);
+  });
+
+  it('get a Service, an Ingress and a port in the NetworkPolicy, and logs only if asked', async () => {
+    const from = [{ podSelector: {} }];
+    const secrets = {
+      tlsSecret: 'tls',
+      sessionSecret: { name: 's' },
+      loginSecret: { name: 'l' },
+      loginCa: { name: 'c' },
+    };
+    const objects = await render({
+      url: 'https://pages.example',
+      logs: true,
+      from,
+      ingress: { enabled: true },
+      ...secrets,
+    });
+    const { args, mounts, volumes, env } = podOf(objects);
+    expect([flagsOf(objects), parseVerb(serve, args.slice(1)).positionals, addedTo(objects)]).toEqual([
+      [
+        '--ui-listen=0.0.0.0:8080',
+        '--ui-url=https://pages.example',
+        '--ui-cert=/etc/ui-tls/tls.crt',
+        '--ui-key=/etc/ui-tls/tls.key',
+        '--ui-secret-file=/etc/ui-session/secret',
+      ],
+      [],
+      [...READING, 'get pods/log'].sort(),
+    ]);
+    const names = ['ui-tls', 'ui-session', 'ui-login', 'ui-ca'];
+    expect([
+      volumes.slice(-4).map(({ name }) => name),
+      mounts.slice(-4).map(({ mountPath }) => mountPath),
+    ]).toEqual([names, names.map((name) => `/etc/${name}`)]);
+    expect(env).toContainEqual({ name: 'COUNTERSIGN_LOGIN_SECRET_FILE', value: '/etc/ui-login/secret' });
+    expect(objects.filter(({ metadata }) => metadata.name === 'countersign-ui')).toMatchObject([
+      { kind: 'Service', spec: { sessionAffinity: 'ClientIP', ports: [{ port: 443, targetPort: 'ui' }] } },
+      { kind: 'Ingress', spec: { tls: [{ hosts: ['pages.example'] }], rules: [{ host: 'pages.example' }] } },
+    ]);
+    expect(objectOf(objects, 'NetworkPolicy').spec?.['ingress']).toContainEqual({
+      ports: [{ protocol: 'TCP', port: 8080 }],
+      from,
+    });
+  });
+
+  it('are refused with an address but no login, and with replicas that share no secret', async () => {
+    const ui = { enabled: true, url: 'https://pages.example' };
+    await expect(renderChart(renderer, [IMAGE, JSON.stringify({ ui })])).rejects.toThrow(
+      'ui.url requires a login',
+    );
+    await expect(render(ui)).rejects.toThrow('set ui.sessionSecret.name');
   });
 });

@@ -23,7 +23,7 @@ let server: Running;
 beforeAll(async () => {
   shop = await shopOf();
   shop.put('server/policy/files.rego', FOR_FILES);
-  server = await serve(shop);
+  server = await serve(shop, '--ui-listen', '0');
 });
 afterAll(async () => {
   await server.stop();
@@ -91,6 +91,49 @@ describe('a check at a server', () => {
       ...{ findings, passed, evaluated, policies, projectDigest, setDigest },
     });
     expect(findings[0].location).toEqual({ file: shop.path('job/bad.yaml'), line: 10, column: 7 });
+  });
+
+  it("ends a denial with the address of its page, which only the pages' own port serves", async () => {
+    const { out } = await production('job/bad.yaml', [
+      ...trusted(),
+      '--format',
+      'text',
+      '--format',
+      `json=${shop.path('bad.json')}`,
+    ]);
+    const page = new URL(/\nnext: (\S+)\n$/.exec(out)?.[1] ?? '');
+    const { id } = JSON.parse(readFileSync(shop.path('bad.json'), 'utf8'));
+    expect([page.pathname, page.port === new URL(server.url).port]).toEqual([`/ui/decisions/${id}`, false]);
+    expect((await fetch(page)).status).toBe(401);
+  });
+
+  it('ends a local denial with a command that works, with a record and without', async () => {
+    const check = [
+      'check',
+      shop.path('job/bad.yaml'),
+      '--project',
+      shop.path('server/countersign.yaml'),
+      '--env',
+      'production',
+    ];
+    const record = [
+      '--record',
+      shop.path('local.json'),
+      '--key',
+      shop.path('state/key.pem'),
+      '--state',
+      shop.path('local'),
+    ];
+    const now = () => new Date();
+    for (const [flags, name] of [
+      [[], /^main\.deny$/],
+      [record, /^[0-9a-f-]{36}$/],
+    ] as const) {
+      const { out } = await countersign([...check, ...flags], { now });
+      const argv = /\nnext: countersign (.*)\n$/.exec(out)?.[1]?.split(' ') ?? [];
+      expect(argv.slice(0, 2)).toEqual(['explain', expect.stringMatching(name)]);
+      expect(await countersign(argv, { now })).toMatchObject({ exit: 0 });
+    }
   });
 
   it('may be asked to block more than its environment does, never less', async () => {
