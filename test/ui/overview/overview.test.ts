@@ -348,6 +348,21 @@ describe('health', () => {
     expect([health.state, attention[0]?.state]).toEqual(['unknown', 'unknown']);
   });
 
+  it('names one unknown part last, and never calls the guard healthy then', async () => {
+    const quiet = overviewSection({
+      ...site,
+      server: serverWith(async () => [GOOD, { part: 'Admissions', state: 'unknown', text: 'None came.' }]),
+    });
+    expect((await summaryOf(quiet)).attention.map(({ state }) => state)).toEqual([
+      'warning',
+      'waiting',
+      'unknown',
+    ]);
+    expect(wordsOf(await visit(quiet, '/ui/organisation'))).toContain(
+      'The guard shows no fault, but a part is unknown',
+    );
+  });
+
   it('leads the headline when a part fails', async () => {
     expect((await summaryOf(failing)).headline).toBe(
       'The guard has a fault, and 2 more things need attention',

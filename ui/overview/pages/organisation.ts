@@ -39,7 +39,10 @@ const HEALTH: Readonly<Record<Health['state'], string>> = {
   unknown: 'The health of the guard is unknown',
 };
 
-export const healthText = ({ state }: Health): string => HEALTH[state];
+export const healthText = ({ state, checks }: Health): string =>
+  state === 'unknown' && checks.some((check) => check.state === 'good')
+    ? 'The guard shows no fault, but a part is unknown'
+    : HEALTH[state];
 
 /** A finding such as `12 of 200 projects had denials in 30 days`. */
 export function deniedText(

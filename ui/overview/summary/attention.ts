@@ -43,7 +43,13 @@ export function attentionOf(
     ...ofWaiting(environments, question),
     ...signed,
   ];
-  return all.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
+  // A quiet cluster leaves a part unknown, which is less urgent than a person who waits. A silent server is urgent.
+  const isQuiet = (one: Attention): boolean =>
+    one.state === 'unknown' &&
+    !incomplete.includes(one.text) &&
+    health.checks.some(({ state }) => state === 'good');
+  const rankOf = (one: Attention): number => (isQuiet(one) ? ORDER.length : ORDER.indexOf(one.state));
+  return all.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 export function headlineOf(

@@ -11,7 +11,7 @@ import type { HealthCheck, Site } from '../../site/index.ts';
 import type { Question } from './question.ts';
 
 /** The worst first. */
-const STATES: readonly HealthState[] = ['failing', 'unknown', 'warning', 'good'];
+const STATES: readonly HealthState[] = ['failing', 'warning', 'unknown', 'good'];
 const MOST_STATEMENTS = 100;
 
 const worstOf = (checks: readonly HealthCheck[]): HealthState =>
