@@ -76,7 +76,8 @@ export async function withReasons(view: View, people: Pick<People, 'gathered'>):
   const reasons = all
     .flatMap((one) => (one.status === 'fulfilled' ? one.value.signed : []))
     .flatMap((one) => {
-      const reason = textAt(one, 'statement', 'predicate', 'reason');
+      const incident = textAt(one, 'statement', 'predicate', 'incident');
+      const reason = textAt(one, 'statement', 'predicate', 'reason') || (incident && `Incident ${incident}`);
       return reason ? [[one.id, reason] as const] : [];
     });
   return { ...view, reasons: new Map(reasons) };

@@ -39,7 +39,7 @@ export interface AssessQuestion {
 }
 
 /** Each pair of project and environment takes about 150 kB while it is counted. */
-const MOST_PAIRS = 1_500;
+const MOST_PAIRS = 1_000;
 
 type Counters = ReadonlyMap<string | undefined, Counter>;
 
