@@ -126,7 +126,7 @@ describe('a check at a server', () => {
     ];
     const now = () => new Date();
     for (const [flags, name] of [
-      [[], /^main\.deny$/],
+      [[], /^main\.deny_privileged$/],
       [record, /^[0-9a-f-]{36}$/],
     ] as const) {
       const { out } = await countersign([...check, ...flags], { now });
