@@ -180,7 +180,8 @@ describe('the pages in the chart', () => {
   const addedTo = (objects: readonly ChartObject[]): readonly string[] => {
     const namesOf = (all: readonly ChartObject[]) =>
       new Set(rightsOf(all).map(({ verb, resource }) => `${verb} ${resource}`));
-    return [...namesOf(objects).difference(namesOf(objectsOf(everything)))].sort();
+    const before = namesOf(objectsOf(everything));
+    return [...namesOf(objects)].filter((name) => !before.has(name)).sort();
   };
   const READING = [
     'create subjectaccessreviews',
