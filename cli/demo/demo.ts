@@ -17,7 +17,7 @@ import {
   type Verbs,
 } from './example/index.ts';
 import { type DemoFolder, openFolder } from './folder.ts';
-import { deliverWhenApproved } from './follow.ts';
+import { deliverWhenApproved, keepAdmitting } from './follow.ts';
 import { type ExampleLogin, openExampleLogin } from './login/provider.ts';
 import { DELIVERED, welcome } from './words.ts';
 
@@ -119,6 +119,7 @@ async function show(example: Example, { folder, args, signal }: Showing, io: Io)
   signal.throwIfAborted();
   const stopped = new Promise((resolve) => signal.addEventListener('abort', resolve));
   const { found, place, server } = example;
+  await keepAdmitting(example, signal);
   const pages = await pagesOf(example.args, found);
   if (pages === undefined) throw new Error('the server of the example has no pages');
   const settings = { ...pages, found, place, inside: server.inside, installation: findInstallation() };

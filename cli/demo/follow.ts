@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Plays the pipeline of the waiting change, so that a visitor sees the effect of their signature.
+// Plays the example's cluster and pipeline while the pages are open, so that a visitor sees the effect of their signature.
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,6 +7,18 @@ import { type Example, recordFile, WAITING } from './example/index.ts';
 
 /** Long enough for the visitor to see their approval on the page, before the change moves on. */
 const PAUSE_MS = 2_000;
+
+const DRY_RUN_MS = 10 * 60_000;
+
+/** Sends a dry run now and then, as a GitOps controller does. Without admissions, the health of the guard would be unknown. */
+export async function keepAdmitting({ pipeline }: Example, signal: AbortSignal): Promise<void> {
+  // The pages report it if the webhook stops answering.
+  const admit = (): Promise<unknown> =>
+    pipeline.apply(WAITING, 'development', { dryRun: true }).catch(() => undefined);
+  const timer = setInterval(admit, DRY_RUN_MS).unref();
+  signal.addEventListener('abort', () => clearInterval(timer));
+  await admit();
+}
 
 /**
  * Checks the waiting change again after each new statement, and applies it once it is allowed.

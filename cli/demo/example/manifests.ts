@@ -18,6 +18,8 @@ export type Flaw =
 export interface Release {
   readonly application: Application;
   readonly version: string;
+  /** The revision that the job states, if it differs from the version. */
+  readonly revision?: string;
   readonly replicas?: number;
   readonly variables?: Readonly<Record<string, string>>;
   readonly flaws?: readonly Flaw[];

@@ -118,7 +118,7 @@ export function openPipeline(folder: string, url: string, now: () => Date): Pipe
         ...{ apiVersion: 'countersign.dev/v1alpha1', kind: 'CheckRequest' },
         setDigest: listSet(documents, false).digest,
         files: [{ name, content: bytes.toString('base64') }],
-        ...{ application: release.application.name, revision: release.version },
+        ...{ application: release.application.name, revision: release.revision ?? release.version },
       };
       const question = {
         url: new URL('/v1/check', url),

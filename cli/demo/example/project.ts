@@ -82,6 +82,7 @@ exemptions:
     kinds: [DaemonSet]
     names: [log-shipper]
     namespaces: [platform]
+    environments: [production]
     rules: [pod.host-path, pod.volume-types]
 waivers:
   from: [security]

@@ -23,8 +23,12 @@ export const OWN_PROJECTS = Object.keys(APPLICATIONS).length;
 function checkOf(application: Application, turn: number, hoursAgo: number): Scene {
   const flaw = MISTAKES[turn % MISTAKES.length];
   const release = { application, version: `dev.${100 + turn}`, flaws: flaw === undefined ? [] : [flaw] };
-  const verdict = flaw === undefined || flaw === 'no-limits' ? 'allowed' : 'denied';
-  return { hoursAgo, play: (stage) => stage.check(release, 'development', verdict) };
+  const passes = flaw === undefined || flaw === 'no-limits';
+  return {
+    hoursAgo,
+    play: (stage) =>
+      passes ? stage.deploy(release, 'development') : stage.check(release, 'development', 'denied'),
+  };
 }
 
 const busy = (turn: number): Application => BUSY[turn % BUSY.length] ?? web;

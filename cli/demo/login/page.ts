@@ -21,7 +21,7 @@ export function choicePage(query: URLSearchParams, last: string | undefined): st
   const lead =
     'This page stands in for the login of your organisation. The people are made up, so it asks for no password.';
   const why =
-    'You also come here to sign: the provider then confirms that you saw the digest of your statement.';
+    'You also come here to sign: the provider then puts the digest of your statement into its token.';
   return pageOf({
     title: 'Example login',
     kind: 'Example login',
