@@ -1,112 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The pages of Countersign in a real browser:
-//   npm run test:browser
+//   npm run test:browser                    everything
+//   npm run test:browser -- site demo       some parts: files, site, fresh, demo
 // Prints one line for each check and ends with "N passed, N failed". Exit code 0, 1, or 77 without Chromium. The pictures of all pages
 // are in test/browser/.build: look at them after a change of the style.
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import axe from 'axe-core';
-import { type Browser, chromium, type Page } from 'playwright-core';
-import { expectSame, startTally } from '../cluster/checks/tally.ts';
+import { type Browser, chromium } from 'playwright-core';
+import { startTally, type Tally } from '../cluster/checks/tally.ts';
 import { chromiumPath } from './chromium.ts';
-import { type PageFile, pictureFolder, writePages } from './pages.ts';
+import { checkFiles } from './files.ts';
+import { checkDemo } from './site/demo.ts';
+import { checkFresh } from './site/fresh.ts';
+import { checkSite } from './site/site.ts';
 
-const WIDTHS = [390, 1280];
-const SCHEMES = ['light', 'dark'] as const;
-const MOST_SECONDS = 10;
+/** Each part gets an empty folder. */
+const PARTS: Readonly<Record<string, (browser: Browser, tally: Tally, folder: string) => Promise<void>>> = {
+  files: checkFiles,
+  site: checkSite,
+  fresh: checkFresh,
+  demo: checkDemo,
+};
+
+/** The lanes run at the same time, and the parts of a lane one after the other. */
+const LANES = [['files', 'fresh', 'demo'], ['site']];
+
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
-/** Opens a page and keeps what the browser asked for and complained about. */
-async function open(browser: Browser, { file }: PageFile, width: number, scheme: 'light' | 'dark') {
-  const page = await browser.newPage({ viewport: { width, height: 900 }, colorScheme: scheme });
-  const asked: string[] = [];
-  const complaints: string[] = [];
-  page.on('request', (request) => void asked.push(request.url()));
-  page.on('console', (message) => void complaints.push(message.text()));
-  const url = `file://${file}`;
-  await page.goto(url, { timeout: MOST_SECONDS * 1000 });
-  expectSame('what the page loads', asked, [url]);
-  expectSame('what the browser complains about', complaints, []);
-  return page;
-}
-
-/** The rules of WCAG 2.2 AA that a program can check, contrast among them. */
-async function expectAccessible(page: Page): Promise<void> {
-  await page.evaluate(axe.source);
-  const found: unknown = await page.evaluate(
-    `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =>
-      violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`,
-  );
-  expectSame('barriers', found, []);
-}
-
-async function look(browser: Browser, one: PageFile, folder: string): Promise<void> {
-  for (const width of WIDTHS) {
-    for (const scheme of SCHEMES) {
-      const page = await open(browser, one, width, scheme);
-      const heading = await page.locator('h1').innerText();
-      expectSame('the heading', heading.replace(/\s+/g, ' ').slice(0, one.heading.length), one.heading);
-      expectSame('the width', await page.evaluate('document.documentElement.scrollWidth'), width);
-      if (one.name !== 'many') await expectAccessible(page);
-      const path = join(folder, `${one.name}-${width}-${scheme}.png`);
-      await page.screenshot({ path, fullPage: one.name !== 'many' });
-      await page.close();
-    }
-  }
-}
-
-async function main(): Promise<number> {
+async function main(wanted: readonly string[]): Promise<number> {
+  const unknown = wanted.find((name) => !Object.hasOwn(PARTS, name));
+  if (unknown !== undefined) throw new Error(`"${unknown}" must be one of ${Object.keys(PARTS).join(', ')}`);
   const executablePath = chromiumPath();
   if (executablePath === undefined) {
     const isInCi = (process.env['CI'] ?? '') !== '';
     print(`${isInCi ? 'failed' : 'skipped'}: Chromium is not installed`);
     return isInCi ? 1 : 77;
   }
-  const folder = pictureFolder();
-  const pages = writePages(folder);
+  const root = mkdtempSync(join(tmpdir(), 'countersign-browser-'));
   const browser = await chromium.launch({ executablePath });
   const tally = startTally(print);
-  const named = (name: string): PageFile =>
-    pages.find((one) => one.name === name) ?? { name, file: '', heading: '' };
-  try {
-    for (const one of pages)
-      await tally.check(
-        `${one.name}: loads nothing, fits two widths, and is readable in light and dark`,
-        async () => {
-          await look(browser, one, folder);
-          return undefined;
-        },
+  const runLane = async (names: readonly string[]): Promise<void> => {
+    for (const name of names.filter((one) => wanted.length === 0 || wanted.includes(one))) {
+      mkdirSync(join(root, name));
+      await PARTS[name]?.(browser, tally, join(root, name)).catch((error: unknown) =>
+        tally.check(`the part "${name}" runs to its end`, () => Promise.reject(error)),
       );
-    await tally.check('foreign text stays text', async () => {
-      const page = await open(browser, named('foreign'), 1280, 'light');
-      expectSame('scripts and pictures', await page.locator('script, img').count(), 0);
-      expectSame('the text', (await page.locator('h3', { hasText: '<script>' }).count()) > 0, true);
-      return undefined;
-    });
-    await tally.check('a link unfolds the object that it leads to', async () => {
-      const page = await open(browser, named('many'), 1280, 'light');
-      await page.locator('summary', { hasText: 'pod.privileged' }).click();
-      const link = page.locator('details[open] .inside a').last();
-      const target = page.locator(`[id="${(await link.getAttribute('href'))?.slice(1)}"] .problem`).first();
-      expectSame('folded before', await target.isVisible(), false);
-      await link.click();
-      expectSame('visible after', await target.isVisible(), true);
-      return undefined;
-    });
-    await tally.check('the print has everything that is folded', async () => {
-      const page = await open(browser, named('denied'), 1280, 'dark');
-      const fix = page.locator('.inside').first();
-      expectSame('folded on the screen', await fix.isVisible(), false);
-      await page.emulateMedia({ media: 'print' });
-      expectSame('on paper', await fix.isVisible(), true);
-      await page.pdf({ path: join(folder, 'denied.pdf'), format: 'A4' });
-      return undefined;
-    });
+    }
+  };
+  try {
+    await Promise.all(LANES.map(runLane));
   } finally {
     await browser.close();
+    rmSync(root, { recursive: true, force: true, maxRetries: 3 });
   }
   print(`${tally.passed()} passed, ${tally.failed()} failed`);
   return tally.failed() === 0 ? 0 : 1;
 }
 
-process.exit(await main());
+process.exit(await main(process.argv.slice(2)));
