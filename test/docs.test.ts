@@ -29,6 +29,7 @@ import { openYamlReader } from '../engine/toolchain/yaml.ts';
 /** Blocks that are not run here, by file and first command, and why. */
 const NOT_RUN: Readonly<Record<string, string>> = {
   'README.md: npm ci': 'installs into the clone and runs these tests; .ci/run does both',
+  'README.md: countersign demo': 'serves until it is stopped; test/browser runs it',
   'docs/audit.md: countersign audit': 'needs a cluster; test/cluster audits a real API server',
   'docs/records.md: cosign verify-blob-attestation': 'needs cosign; test/cosign runs it',
   'docs/signing.md: cosign verify-blob': 'needs cosign; test/cosign runs the same',

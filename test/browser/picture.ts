@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// npm run picture: takes the picture of the HTML report that README.md shows. Run it after a change of the page.
+// npm run picture: takes the pictures that README.md shows. Run it after a change of the pages.
 import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
-import { chromium } from 'playwright-core';
+import { type Browser, chromium, type Page } from 'playwright-core';
 import { chromiumPath } from './chromium.ts';
 import { pictureFolder } from './pages.ts';
+import { serving, start } from './site/command.ts';
 
 const ROOT = resolve(import.meta.dirname, '..', '..');
-const PICTURE = 'docs/pictures/report.png';
 const DENIED = 1;
 
 /** Checks the example shop as a reader of the README would, and returns the file of the page. */
@@ -22,14 +22,43 @@ function writeReport(): string {
   return file;
 }
 
+const open = (browser: Browser, height: number): Promise<Page> =>
+  browser.newPage({ viewport: { width: 1100, height }, colorScheme: 'light', timezoneId: 'UTC' });
+
+async function take(page: Page, name: string): Promise<void> {
+  const picture = `docs/pictures/${name}.png`;
+  await page.screenshot({ path: join(ROOT, picture) });
+  process.stdout.write(`${picture} is written\n`);
+}
+
+/** The overview and the waiting change of `countersign demo`, as its approver sees them. */
+async function takeDemo(page: Page): Promise<void> {
+  const demo = await serving(start(ROOT, ['demo']));
+  try {
+    await page.goto(`${demo.url}/ui/login`);
+    await page.getByRole('link', { name: 'Log in as bob' }).click();
+    await page.getByRole('link', { name: 'Approvals (1)' }).waitFor();
+    await page.locator('.notice').waitFor({ state: 'detached' });
+    await take(page, 'overview');
+    await page.getByRole('link', { name: 'Approvals (1)' }).click();
+    await page.getByRole('table', { name: 'Waits for you' }).getByRole('link').first().click();
+    await page.waitForURL(/changes/);
+    await page.setViewportSize({ width: 1100, height: 825 });
+    await take(page, 'approval');
+  } finally {
+    await demo.stop();
+  }
+}
+
 const executablePath = chromiumPath();
 if (executablePath === undefined) throw new Error('Chromium is not installed');
-const browser = await chromium.launch({ executablePath });
+// Text without coloured edges looks right at any scale, and makes smaller files.
+const browser = await chromium.launch({ executablePath, args: ['--disable-lcd-text'] });
 try {
-  const page = await browser.newPage({ viewport: { width: 1100, height: 780 }, colorScheme: 'light' });
-  await page.goto(`file://${writeReport()}`);
-  await page.screenshot({ path: join(ROOT, PICTURE) });
+  const report = await open(browser, 780);
+  await report.goto(`file://${writeReport()}`);
+  await take(report, 'report');
+  await takeDemo(await open(browser, 805));
 } finally {
   await browser.close();
 }
-process.stdout.write(`${PICTURE} is written\n`);
