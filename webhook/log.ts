@@ -91,7 +91,8 @@ function problemText({ location, message, code }: Problem): string {
 
 /** The name and stack frames of an error, without its message. */
 export function framesOf(error: unknown): { readonly error: string; readonly stack: string } {
-  if (!isNativeError(error)) return { error: typeof error, stack: '' };
+  // The error that ended a thread arrives as a copy, which is no native error.
+  if (!isNativeError(error) && !(error instanceof Error)) return { error: typeof error, stack: '' };
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
   return { error: error.name, stack: frames.map((frame) => frame.trim()).join('; ') };
 }

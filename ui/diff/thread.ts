@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A thread for reading that would keep the site from answering others. It starts with the first question and ends when it is idle.
 import { ATTEST_ERRORS, openThread } from '../../attest/thread.ts';
+import { watchContainer } from '../jobs/memory.ts';
 
 export interface ReadingThread<Question, Answer> {
   /** Resolves with the reason as a text if there is no answer. Questions with the same key share one answer for a minute. */
@@ -35,11 +36,13 @@ export function openReadingThread<Question, Answer>(file: URL): ReadingThread<Qu
     clearTimeout(idle);
     waiting++;
     const deadline = setTimeout(() => void thread.end(), DEADLINE_MS);
+    const endWatch = watchContainer(() => void thread.end());
     try {
       return await thread.ask(await question());
     } catch {
-      return 'reading its inputs failed or took too long';
+      return 'reading its inputs failed, or needed too much time or memory';
     } finally {
+      endWatch();
       clearTimeout(deadline);
       if (--waiting === 0) idle = setTimeout(() => void close(), IDLE_MS).unref();
     }

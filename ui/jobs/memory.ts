@@ -16,3 +16,21 @@ export function watchMemory(worker: Worker, limitMib: number, onFull: () => void
   }, MEASURE_EVERY_MS);
   worker.once('exit', () => clearInterval(measuring));
 }
+
+/** The share of its container that the process may use while further threads of the pages work. The rest is kept for admissions. */
+const MOST_SHARE = 0.8;
+
+/** Whether the whole process is close to the memory limit of its container. Without a limit, it never is. */
+export const isContainerFull = (
+  limit = process.constrainedMemory(),
+  used = process.memoryUsage.rss(),
+): boolean => limit > 0 && used > MOST_SHARE * limit;
+
+/**
+ * Calls `onFull` while the container is full, and returns the function that ends the watch. Several threads can each stay within their
+ * own limit and still fill the container, and the system would then end the webhook with them.
+ */
+export function watchContainer(onFull: () => void, isFull = isContainerFull): () => void {
+  const measuring = setInterval(() => isFull() && onFull(), MEASURE_EVERY_MS);
+  return () => clearInterval(measuring);
+}

@@ -5,12 +5,17 @@ import { Worker } from 'node:worker_threads';
 import { codeOf } from '../../project/cause.ts';
 import { failureEvent, failureOf, type Log } from '../../webhook/log.ts';
 import type { FromThread, JobFailure, Outcome, Runner } from './job.ts';
-import { SPARE_MIB, watchMemory } from './memory.ts';
+import { isContainerFull, SPARE_MIB, watchContainer, watchMemory } from './memory.ts';
 
 const MEMORY_MIB = 384;
 const YOUNG_MIB = 24;
 
 const STOPPED: JobFailure = { code: 'JOB_STOPPED', message: 'the work ended without an answer' };
+const CROWDED: JobFailure = {
+  code: 'JOB_MEMORY',
+  message: 'the work was stopped, because the server is close to its memory limit',
+  hint: "try again later, or raise the memory limit of the server's container",
+};
 
 /**
  * Runs the worker file once for each question. The thread inherits the environment, which holds the credentials of a database.
@@ -20,6 +25,7 @@ export function inThread<Question, Answer>(
   file: URL,
   log: Log,
   memoryMib = MEMORY_MIB,
+  isFull = isContainerFull,
 ): Runner<Question, Answer> {
   const exhausted = { code: 'JOB_MEMORY', message: `the work needs more than ${memoryMib} MiB of memory` };
   return async (workerData, { signal, onProgress }) => {
@@ -49,9 +55,11 @@ export function inThread<Question, Answer>(
     worker.on('exit', stop);
     signal.addEventListener('abort', stop);
     watchMemory(worker, memoryMib, () => fail(exhausted));
+    const endWatch = watchContainer(() => fail(CROWDED), isFull);
     try {
       return await promise;
     } finally {
+      endWatch();
       signal.removeEventListener('abort', stop);
       await worker.terminate();
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
-import type { FindMetadata } from '../../../reports/rollout/metadata.ts';
-import { stagesAt } from '../../../reports/rules/schedule.ts';
 import { addRecord, nothingSeen } from '../../../cli/rollout/seen.ts';
 import { type Teams, teamsOf } from '../../../cli/rollout/teams.ts';
 import type { Enforce } from '../../../engine/decide/enforcement.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
+import type { FindMetadata } from '../../../reports/rollout/metadata.ts';
+import { stagesAt } from '../../../reports/rules/schedule.ts';
 import { hex } from '../../engine/record/fixture.ts';
 import { admission, controller, EXISTING, exempt, type Request, RULE, WARNED, WEB } from './fixture.ts';
 

@@ -9,6 +9,7 @@ import {
   type Runner,
   unfinishedPage,
 } from '../../../ui/jobs/index.ts';
+import { isContainerFull } from '../../../ui/jobs/memory.ts';
 import type { LogEvent } from '../../../webhook/log.ts';
 import { NOW, wordsOf } from '../site.ts';
 
@@ -131,4 +132,24 @@ describe('a thread', () => {
     expect(logged).toMatchObject([{ event: 'failure', code: 'INTERNAL', about: 'job' }]);
     expect(JSON.stringify(logged)).not.toContain('hunter2');
   }, 60_000);
+
+  it('is ended when the whole process is close to the limit of its container', async () => {
+    const run = inThread(
+      new URL('./example.ts', import.meta.url),
+      () => undefined,
+      64,
+      () => true,
+    );
+    const outcome = await run('spin', { signal: new AbortController().signal, onProgress: () => undefined });
+    expect(outcome).toEqual({
+      state: 'failed',
+      failure: {
+        code: 'JOB_MEMORY',
+        message: 'the work was stopped, because the server is close to its memory limit',
+        hint: "try again later, or raise the memory limit of the server's container",
+      },
+    });
+    const states = [isContainerFull(1000, 800), isContainerFull(1000, 801), isContainerFull(0, 801)];
+    expect(states).toEqual([false, true, false]);
+  });
 });
