@@ -30,6 +30,9 @@ import { openYamlReader } from '../engine/toolchain/yaml.ts';
 const NOT_RUN: Readonly<Record<string, string>> = {
   'README.md: npm ci': 'installs into the clone and runs these tests; .ci/run does both',
   'README.md: countersign demo': 'serves until it is stopped; test/browser runs it',
+  'docs/api.md: curl': 'needs a server; test/ui sends the same requests to one',
+  'docs/ui-overview.md: countersign status':
+    'needs a ledger and a server; test/ui/overview/status.test.ts runs it with both',
   'docs/audit.md: countersign audit': 'needs a cluster; test/cluster audits a real API server',
   'docs/records.md: cosign verify-blob-attestation': 'needs cosign; test/cosign runs it',
   'docs/signing.md: cosign verify-blob': 'needs cosign; test/cosign runs the same',

@@ -58,6 +58,13 @@ async function admissionsOf(reading: Reading, release: Check, edge: 'first' | 'l
   return found.sort((a, b) => a.time - b.time);
 }
 
+/** Whether the ledger has an allowed admission of a workload of this check, from any time. */
+export const hasAdmissions = ({ site, environment }: Reading, check: Check): boolean =>
+  workloadsOf(check).some((object) => {
+    const filter = { scope: [environment], phase: 'admission', verdict: 'allow', object } as const;
+    return site.records.list(filter, { limit: 1 }).records.length > 0;
+  });
+
 const SEEN =
   'A workload was admitted with its images. Other fields are unknown, because this environment requires no record.';
 

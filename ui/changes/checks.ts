@@ -8,6 +8,7 @@ import { listsIn } from '../../project/ledger/lists.ts';
 import { isSignedBy } from '../../project/ledger/timeline.ts';
 import type { IndexedRecord, PublishedSet, Site } from '../site/index.ts';
 import type { Keys } from './keys.ts';
+import { openPauses } from './pause.ts';
 import { openRecent } from './recent.ts';
 
 /** Names a check without reading it. `record` is the digest of its statement. */
@@ -61,6 +62,7 @@ export function openChecks({ records, server, place }: Omit<Site, 'changes'>): R
   const cache = openRecent<Content>(MOST_BYTES);
   /** One array for each key, so that `isSignedBy` loads it once. */
   const signers = openRecent<Uint8Array>(100);
+  const pause = openPauses();
 
   async function fromLedger(entry: number): Promise<Content | undefined> {
     const row = await records.row(entry);
@@ -85,6 +87,7 @@ export function openChecks({ records, server, place }: Omit<Site, 'changes'>): R
   }
 
   return async (ref, keys) => {
+    await pause();
     const key = `${ref.indexed?.entry ?? 'bundle'} ${ref.record}`;
     const content =
       cache.get(key) ?? (await (ref.indexed ? fromLedger(ref.indexed.entry) : fromBundle(ref.record)));

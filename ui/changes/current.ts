@@ -3,6 +3,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { isInForce } from '../../engine/delivery/timeline.ts';
 import type { Change, RecordFilter } from '../site/index.ts';
+import { hasAdmissions } from './admitted.ts';
 import { WAIT_MS } from './fate.ts';
 import { hasNewerBundle, latestOf, versionsOf } from './history.ts';
 import type { View } from './view.ts';
@@ -12,6 +13,8 @@ const PAGE = 200;
 const MOST_RELEASES = 100;
 /** The version that runs is looked for among this many earlier releases of an application. */
 const MOST_VERSIONS = 20;
+/** The number for a release whose workloads were never admitted. An earlier release can then only run under other names. */
+const MOST_RENAMED = 2;
 
 /** The checks of the environment, the newest first and one for each set. Other requests get their turn between pages. */
 async function* checksOf({ site, environment }: View, filter: Omit<RecordFilter, 'scope'>, most = Infinity) {
@@ -73,9 +76,10 @@ async function appliedVersionOf(view: View, set: string): Promise<Change | undef
   if (own?.stage === 'applied') return own;
   const ref = latestOf(view, set);
   const check = ref && (await view.check(ref));
-  let left = MOST_VERSIONS;
-  for await (const earlier of check ? versionsOf(view, check, { side: 'older', isReleased: true }) : []) {
-    const change = await view.change(earlier.set);
+  if (check === undefined) return undefined;
+  let left = hasAdmissions(view, check) ? MOST_VERSIONS : MOST_RENAMED;
+  for await (const earlier of versionsOf(view, check, { side: 'older', isReleased: true })) {
+    const change = hasAdmissions(view, earlier) ? await view.change(earlier.set) : undefined;
     if (change?.stage === 'applied') return change;
     if (--left === 0) break;
   }

@@ -70,8 +70,9 @@ export function select(
   let entries: readonly number[] = [];
   for (const { from, order, condition } of pathsOf(file, filter, groups)) {
     const [where, ...values] = whereOf([condition, [`${order} BETWEEN ? AND ?`, first, last], ...conditions]);
+    // With a bare parameter as its limit, SQLite would plan the statement again for each call.
     const found = file
-      .sql(`SELECT entry FROM ${from} WHERE ${where} ORDER BY ${order} ${direction} LIMIT ?`)
+      .sql(`SELECT entry FROM ${from} WHERE ${where} ORDER BY ${order} ${direction} LIMIT +?`)
       .all(...values, limit);
     entries = [...new Set([...entries, ...found.map(({ entry }) => Number(entry))])]
       .sort((a, b) => (direction === 'ASC' ? a - b : b - a))

@@ -115,7 +115,7 @@ function markLatest({ sql }: IndexFile, changed: readonly Columns[]): void {
   for (const own of Map.groupBy(checks, ({ set, environment }) => `${set} ${environment}`).values()) {
     const { set = null, environment = null } = own[0] ?? {};
     // The check that had the mark is among the newest ones, directly before those that were added.
-    const newest = sql(`SELECT entry, is_latest ${CHECKS} ORDER BY entry DESC LIMIT ?`).all(
+    const newest = sql(`SELECT entry, is_latest ${CHECKS} ORDER BY entry DESC LIMIT +?`).all(
       set,
       environment,
       own.length + 1,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A Project and a signed ledger of 200 projects over 90 days. One record in ten is a check, and the others are its admissions.
+// The checked workload of every fourth project is never admitted.
 import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,14 +33,20 @@ function statementOf(record: number, time: Date): Buffer {
   const [team, environment] = [`team-${project % 25}`, ENVIRONMENTS[dice.readUInt8(3) % 3] ?? ''];
   const rule = [RULES[luck % RULES.length] ?? ''];
   const isCheck = record % 10 === 0;
+  const isChecked = isCheck || (record % 10 === 1 && project % 4 > 0);
   return decided({
     environment,
     requester: isCheck ? `person-${project % 60}` : 'system:serviceaccount:flux-system:kustomize-controller',
-    object: `apps/Deployment/${team}-${environment}/app-${project}${isCheck ? '' : `-${record % 10}`}`,
+    object: `apps/Deployment/${team}-${environment}/app-${project}${isChecked ? '' : `-${record % 10}`}`,
     revision: String(change),
     ...(isCheck ? { application: `app-${project}`, repository: `${team}/app-${project}` } : {}),
     ...(luck < 20 ? { failed: rule } : luck < 60 ? { warned: rule } : luck < 65 ? { waived: rule } : {}),
-    with: { id: uuidv7(time), time: time.toISOString(), phase: isCheck ? 'check' : 'admission' },
+    with: {
+      id: uuidv7(time),
+      time: time.toISOString(),
+      phase: isCheck ? 'check' : 'admission',
+      images: [{ ref: `registry.example/app-${project}:${change}` }],
+    },
   });
 }
 

@@ -276,6 +276,12 @@ describe('a change in an environment without a timeline', () => {
     await add(admission('1', 3, { with: { scope: { environment: 'dev', operations: ['DELETE'] } } }));
     expect(await site.changes.running('dev')).toEqual([]);
   });
+
+  it('still runs while a newer release with a renamed workload is not applied', async () => {
+    const renamed = check('2', 6, { ...DEV, object: 'apps/Deployment/shop/storefront' });
+    const { site } = await openWorld({ records: [check('1', 8, DEV), admission('1', 7), renamed] });
+    expect(names(await site.changes.running('dev'))).toEqual(['web 1']);
+  });
 });
 
 describe('the list of changes', () => {
