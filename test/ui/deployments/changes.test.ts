@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
+import { hash } from 'node:crypto';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { ApprovedSet } from '../../../engine/approved/set.ts';
 import { eventStatements } from '../../../engine/delivery/statements.ts';
+import { writeListing } from '../../../engine/record/listing.ts';
 import { openRecent, requesterText } from '../../../ui/changes/index.ts';
 import type { ApprovalState, Change } from '../../../ui/site/index.ts';
 import { newSigner } from '../../attest/fixture.ts';
@@ -278,8 +280,17 @@ describe('a change in an environment without a timeline', () => {
   });
 
   it('still runs while a newer release with a renamed workload is not applied', async () => {
-    const renamed = check('2', 6, { ...DEV, object: 'apps/Deployment/shop/storefront' });
-    const { site } = await openWorld({ records: [check('1', 8, DEV), admission('1', 7), renamed] });
+    const withService = (workload: string) => {
+      const digest = { sha256: '1'.repeat(64) };
+      const ids = [`apps/Deployment/shop/${workload}`, 'core/Service/shop/web'];
+      const objects = ids.map((id) => ({ id, apiVersion: 'v1', digest }));
+      return {
+        ...DEV,
+        with: { set: { digest: { sha256: hash('sha256', writeListing({ objects })) }, objects } },
+      };
+    };
+    const [first, renamed] = [check('1', 8, withService('web')), check('2', 6, withService('storefront'))];
+    const { site } = await openWorld({ records: [first, admission('1', 7), renamed] });
     expect(names(await site.changes.running('dev'))).toEqual(['web 1']);
   });
 });
