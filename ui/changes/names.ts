@@ -27,7 +27,10 @@ export const listedNames = (names: readonly string[]): string =>
 
 const COMMIT = /^(?:sha256:)?([0-9a-f]{7})[0-9a-f]{33,57}$/;
 
-/** A name such as `shop 2.1.0`. A version that people chose is preferred to a commit, and a commit to the digest of the set. */
+/**
+ * A name such as `shop 2.1.0`. A version that people chose is preferred to a commit, and a commit to the digest of the set. A set without
+ * an application is named after its first workload, as in `cart 2.1.0 and 3 more`.
+ */
 export function nameOf({ decision, outline, set }: Check): string {
   const ids = [...(outline?.objects.keys() ?? []), ...(outline?.deletes ?? [])];
   const main = ids.find(isWorkload) ?? ids.find((id) => !isNamespace(id)) ?? ids[0];
@@ -39,5 +42,6 @@ export function nameOf({ decision, outline, set }: Check): string {
   const revision = decision.change?.id;
   const commit = COMMIT.exec(revision ?? '')?.[1];
   const version = (commit === undefined ? revision : undefined) ?? image?.[2] ?? commit ?? set.slice(0, 7);
-  return `${subject} ${version}`;
+  const others = decision.scope.application === undefined ? ids.filter(isWorkload).length - 1 : 0;
+  return `${subject} ${version}${others > 0 ? ` and ${others} more` : ''}`;
 }

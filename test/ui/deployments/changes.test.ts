@@ -296,6 +296,18 @@ describe('a change in an environment without a timeline', () => {
 });
 
 describe('the list of changes', () => {
+  it('names a set without an application after its first workload, and counts the others', async () => {
+    const ids = ['apps/Deployment/shop/web', 'apps/StatefulSet/shop/db', 'core/Service/shop/web'];
+    const objects = ids.map((id) => ({ id, apiVersion: 'v1', digest: { sha256: hex('1') } }));
+    const set = { digest: { sha256: hash('sha256', writeListing({ objects })) }, objects };
+    const { site } = await openWorld({
+      records: [check('1', 1, { with: { set, scope: { environment: 'dev', operations: ['CREATE'] } } })],
+    });
+    expect(names((await site.changes.list({ scope: 'all', limit: 1 })).changes)).toEqual([
+      'web 1 and 1 more',
+    ]);
+  });
+
   it('has each change once across its pages, from the ledger and from bundles', async () => {
     const checks = Array.from({ length: 9 }, (_, index) =>
       check('1', 0.9 - index / 100, { ...other(`app${index}`), repository: `shop/${index % 2}` }),
