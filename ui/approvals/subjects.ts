@@ -4,6 +4,7 @@ import { SEVERITIES } from '../../engine/decide/finding.ts';
 import { EngineError } from '../../engine/index.ts';
 import type { Gathered, Signed } from '../../engine/people/index.ts';
 import { type DecisionPredicate, decisionOf, type RecordedFinding } from '../../engine/record/predicate.ts';
+import { provedOf, proverFor } from '../decisions/index.ts';
 import { type WaiverRequest, waiverRequests } from '../people/index.ts';
 import {
   type ApprovalState,
@@ -42,6 +43,8 @@ export interface ChangeSubject {
   readonly decision: DecisionPredicate;
   /** The approvals that a new check would count. */
   readonly approvals: ApprovalState;
+  /** Why that record does not verify; undefined if it does. */
+  readonly fault: string | undefined;
 }
 
 export async function changeAt(site: Site, address: Address): Promise<ChangeSubject> {
@@ -50,7 +53,16 @@ export async function changeAt(site: Site, address: Address): Promise<ChangeSubj
   const change = /^[0-9a-f]{64}$/.test(set) ? await site.changes.find(environment, set) : undefined;
   const decision = change && (await site.changes.detailOf(change))?.decision;
   if (change === undefined || decision === undefined) throw notFound('the change');
-  return { change, decision, approvals: await site.people.approvalsOf(decision) };
+  const [approvals, fault] = [await site.people.approvalsOf(decision), await faultOf(site, change)];
+  return { change, decision, approvals, fault };
+}
+
+/** Verifies the record of a change. A record without an entry comes from a bundle, which the server has verified already. */
+async function faultOf(site: Site, { environment, entry }: Change): Promise<string | undefined> {
+  if (entry === undefined) return undefined;
+  const [indexed] = site.records.list({ scope: [environment] }, { limit: 1, before: entry + 1 }).records;
+  const proved = indexed?.entry === entry ? await provedOf(site, indexed, await proverFor(site)) : undefined;
+  return proved === undefined ? 'the ledger no longer has this record' : proved.proof.fault;
 }
 
 export interface WaiverSubject {

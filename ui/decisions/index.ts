@@ -4,5 +4,5 @@
 // - page.ts assembles the page from head.ts, way.ts, findings.ts, people.ts, evidence.ts and proof.ts. downloads.ts has its files.
 export { verifiedTable } from './allows.ts';
 export { decisionsTable } from './columns.ts';
-export { isCaughtUp, isCounted } from './lookup.ts';
+export { isCaughtUp, isCounted, provedOf, proverFor } from './lookup.ts';
 export { decisionsSection } from './section.ts';

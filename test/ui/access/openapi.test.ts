@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { openReader } from '../../../attest/index.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
-import { writeTrust } from '../../../project/ledger/state.ts';
 import { committedOpenapi, openapiText } from '../../../scripts/openapi.ts';
 import { openSite } from '../../../ui/open.ts';
 import { sectionsOf } from '../../../ui/sections.ts';
@@ -11,7 +9,7 @@ import type { Site } from '../../../ui/site/index.ts';
 import { openWorld } from '../approvals/world.ts';
 import { openClient } from '../client.ts';
 import { differencesOf, faultsOf, OPERATIONS, validated } from '../described.ts';
-import { decided, record, SIGNER, testSources } from '../site.ts';
+import { decided, record, testSources } from '../site.ts';
 import { serveSite } from './fixture.ts';
 
 const opened: { close?(): unknown }[] = [];
@@ -73,7 +71,6 @@ describe('docs/openapi.yaml', () => {
       decided({ with: { phase: 'admission' } }),
     ];
     await record(world.site.place.state, records);
-    writeTrust(world.site.place.state, SIGNER, (await openReader(await world.site.rows())).trustedRoot());
     await world.sign(world.change, 'bob', { answer: 'approve', role: 'security' });
     const { client } = await serve(world.site);
     const ids = [world.id, ...records.map((one) => readDecision(one).id)];

@@ -10,6 +10,7 @@ import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { html, linesPart } from '../../../pages/parts/index.ts';
 import { findProject } from '../../../project/project.ts';
 import { approvalLines, exceptionsOf, waiversWaitingFor } from '../../../ui/people/index.ts';
+import { newSigner } from '../../attest/fixture.ts';
 import { APPROVALS, checked, shopOf } from '../../cli/people/shop.ts';
 import { bodyOf, testSources, visitorWith, wordsOf } from '../site.ts';
 import {
@@ -168,6 +169,18 @@ describe('an approval', () => {
     const world = await open({ decision: { with: { projectDigest: { sha256: 'f'.repeat(64) } } } });
     await expect(world.post(world.change, as('bob'), YES)).rejects.toMatchObject(
       refusal('UI_CONFLICT', 'checked with another Project'),
+    );
+    await world.sign(world.change, 'bob', NO);
+    expect(world.files()).toEqual(['rejection']);
+  });
+
+  it('is refused for a record that no trusted key has signed, but a rejection is not', async () => {
+    const world = await open({ trusted: newSigner() });
+    const page = await world.get(world.change, as('bob'));
+    expect(wordsOf(page)).toMatch(/Not verified: .*KEY_UNKNOWN.* only what the record claims/);
+    expect(bodyOf(page)).not.toContain('value="approve"');
+    await expect(world.post(world.change, as('bob'), YES)).rejects.toMatchObject(
+      refusal('UI_CONFLICT', 'does not verify'),
     );
     await world.sign(world.change, 'bob', NO);
     expect(world.files()).toEqual(['rejection']);

@@ -4,12 +4,24 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SignJWT } from 'jose';
+import { openLedger, openReader } from '../../../attest/index.ts';
 import { loginEvidence, nonceOf } from '../../../attest/login/index.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
+import { writeTrust } from '../../../project/ledger/state.ts';
 import { approvalsSection } from '../../../ui/approvals/index.ts';
 import { openSite } from '../../../ui/open.ts';
 import { ADDRESSES, type Reply, type SignReply, type Sources, type Visitor } from '../../../ui/site/index.ts';
-import { bodyOf, type Decided, decided, NOW, record, testSources, visit, visitorWith } from '../site.ts';
+import {
+  bodyOf,
+  type Decided,
+  decided,
+  NOW,
+  record,
+  SIGNER,
+  testSources,
+  visit,
+  visitorWith,
+} from '../site.ts';
 
 export const ISSUER = 'https://login.shop.example';
 const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -101,10 +113,17 @@ interface Given {
   readonly project?: string;
   readonly decision?: Decided;
   readonly sources?: Partial<Sources>;
+  /** The key that is trusted for records. Default: the key that signs them. */
+  readonly trusted?: typeof SIGNER;
 }
 
 /** A site in which alice's change to production lacks two approvals. */
-export async function openWorld({ project = PROJECT, decision, sources: more }: Given = {}) {
+export async function openWorld({
+  project = PROJECT,
+  decision,
+  sources: more,
+  trusted = SIGNER,
+}: Given = {}) {
   const clock = { now: NOW };
   const sources = await testSources({ project, ...(more && { sources: more }) });
   const first = sources.found();
@@ -124,7 +143,14 @@ export async function openWorld({ project = PROJECT, decision, sources: more }: 
     ...decision,
     with: { projectDigest: { sha256: first.project.digest }, ...decision?.with },
   });
+  // A record verifies only if its ledger is older.
+  await openLedger({
+    directory: sources.place.state,
+    now: () => new Date('2026-01-01'),
+    create: true,
+  }).close();
   await record(sources.place.state, [statement]);
+  writeTrust(sources.place.state, trusted, (await openReader(await sources.rows())).trustedRoot());
   const { id, set } = readDecision(statement);
   const world = await approvalsOver({
     ...sources,

@@ -7,6 +7,7 @@ import {
   hiddenField,
   html,
   linesPart,
+  mark,
   type Part,
   plural,
   postForm,
@@ -49,6 +50,7 @@ export async function changePage(site: Site, visit: Visit): Promise<Reply> {
       lead: leadOf(subject, visitor),
       below: linesPart(lines),
     }),
+    faultPart(subject),
     troublesPart(gathered.standing.unverified),
     section(
       capitalised(diffSummary(diff)),
@@ -69,6 +71,11 @@ export async function changePage(site: Site, visit: Visit): Promise<Reply> {
   // The page is not live, because new content would replace a comment that is being typed.
   return { kind: 'page', title: `${name} to ${environment}`, current: 'approvals', main };
 }
+
+const faultPart = ({ fault }: ChangeSubject): Part =>
+  fault === undefined
+    ? undefined
+    : html`<p class="notice" role="status">${mark('error', 'Not verified:')} ${fault}. This page shows only what the record claims.</p>`;
 
 function requesterLine({ change: { requester, since }, decision }: ChangeSubject): SignatureLine {
   if (requester === undefined)

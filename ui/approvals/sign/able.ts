@@ -97,7 +97,7 @@ export function answerRefusal(site: Site, visitor: Visitor, subject: ChangeSubje
 export function approveRefusal(
   site: Site,
   { person = '' }: Visitor,
-  { decision, approvals }: ChangeSubject,
+  { decision, approvals, fault }: ChangeSubject,
   role: string,
 ): UiError | undefined {
   const state = approvals.roles.find((one) => one.role === role);
@@ -116,6 +116,11 @@ export function approveRefusal(
       'UI_UNAVAILABLE',
       `approvals cannot be counted: ${approvals.trouble}`,
       'ask an administrator to mend this',
+    );
+  if (fault !== undefined)
+    return conflict(
+      'the record of this check does not verify, so its findings, images and requester may be false',
+      'run the check again with check --server, or with a key that the Project trusts for records',
     );
   if (decision.verdict === 'error')
     return conflict(
