@@ -307,6 +307,15 @@ it('a rejection needs a reason, stays text everywhere, and ends when its signer 
   expect(await stateOf(world)).toBe('waiting');
 });
 
+it.each([
+  ['[policy]', 'The webhook still admits it'],
+  ['[policy, record]', 'The webhook refuses it too'],
+])('the page of a rejection says what the webhook does with require: %s', async (required, words) => {
+  const project = PROJECT.replace('namespaces: [shop],', `namespaces: [shop], require: ${required},`);
+  const world = await open({ project: `${project}recordSources: [{ledger: own}]\n` });
+  expect(wordsOf(await world.get(await world.sign(world.change, 'bob', NO), as('bob')))).toContain(words);
+});
+
 describe('a waiver', () => {
   it('counts after a second person has approved it, and a later one renews it', async () => {
     const world = await open(DENIED);

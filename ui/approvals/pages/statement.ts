@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The page of one signed statement, and its file. A signer arrives here from the provider, and learns what happens next.
+import { isProtected } from '../../../engine/context/delivery.ts';
 import { claimedBy } from '../../../engine/people/claimed.ts';
 import { type Gathered, revocationsOf, type Signed } from '../../../engine/people/index.ts';
 import {
@@ -147,10 +148,16 @@ async function effectOf(site: Site, { signed, gathered }: Shown): Promise<Part> 
   if (!entry.counts)
     return html`It does not count now, because ${entry.why}.${change && html` See ${name}.`}`;
   if (signed.kind === 'rejection')
-    return html`${mark('deny', 'Rejected.')} ${name} cannot be released or started in ${environment} until ${signed.person} revokes this.`;
+    return html`${mark('deny', 'Rejected.')} ${name} is denied by each new check in ${environment} until ${signed.person} revokes this. ${atAdmission(site, environment)}`;
   if (change === undefined) return html`No check of its set is in this ledger.`;
   return html`${mark('allow', 'Approved.')} See ${name}. ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
 }
+
+/** The effect of a rejection in the cluster. */
+const atAdmission = (site: Site, environment: string): string =>
+  site.found()?.project.environments.some((one) => one.name === environment && isProtected(one))
+    ? 'The webhook refuses it too, unless it has already started.'
+    : 'The webhook still admits it, because this environment requires no record.';
 
 function revokeSection(site: Site, { visitor }: Visit, { kind, id, person, statement }: Signed): Part {
   const { environment } = statement.predicate;
