@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Caches the verified statements of each environment. They are verified again when a file or the Project changes, or when one of them ends.
+import { basename } from 'node:path';
 import { at } from '../../attest/members.ts';
 import { claimedBy, HOLDING } from '../../engine/people/claimed.ts';
 import { type Gathered, gather, type StatementFile } from '../../engine/people/index.ts';
@@ -120,13 +121,18 @@ function gatheredIn(reading: Reading | undefined, name: string): Gathered {
   const known = reading.environments.get(name);
   if (known !== undefined) return known;
   const { found, files, troubles, now } = reading;
-  // A restricting file that does not verify denies in every environment. Other files matter only in their own.
-  const own = files.filter(({ bytes }) => {
+  const frame = { project: found.project, environment, trust: trustOf(found.project), at: now };
+  const { own = [], holding = [] } = Object.groupBy(files, ({ bytes }) => {
     const claimed = claimedBy(bytes);
-    return claimed === undefined || claimed.environment === name || HOLDING.has(claimed.kind);
+    if (claimed === undefined || claimed.environment === name) return 'own';
+    return HOLDING.has(claimed.kind) ? 'holding' : 'other';
   });
-  const read = gather(own, { project: found.project, environment, trust: trustOf(found.project), at: now });
-  const unverified = [...troubles, ...read.standing.unverified];
+  const read = gather(own, frame);
+  // A restricting file that does not verify denies in every environment. The reason may name its signer and environment, so it is left out.
+  const foreign = holding
+    .filter((file) => gather([file], frame).standing.unverified.length > 0)
+    .map((file) => `${JSON.stringify(basename(file.name))} of another environment does not verify`);
+  const unverified = [...troubles, ...read.standing.unverified, ...foreign];
   const gathered = { ...read, standing: { ...read.standing, unverified } };
   reading.environments.set(name, gathered);
   return gathered;

@@ -80,6 +80,18 @@ describe('the list', () => {
     ]);
   });
 
+  it('names the signer of a statement that does not verify only in its own environment', async () => {
+    const world = await open();
+    const { statement } = await world.begin(world.change, 'bob', NO);
+    writeFileSync(join(world.folder, 'no.json'), await loginFile(statement, 'zoe'));
+    await world.site.people.refresh();
+    const wordsIn = async (name: string) =>
+      wordsOf(await world.get('/ui/approvals', { ...as('dave'), scope: [name] }));
+    expect(await wordsIn('production')).toContain('zoe');
+    expect(await wordsIn('staging')).toMatch(/not known what waits.*no\.json.* of another environment/);
+    expect(await wordsIn('staging')).not.toContain('zoe');
+  });
+
   it('says what to do without a Project and without a ledger', async () => {
     const sources = await testSources();
     const world = await approvalsOver(sources);
