@@ -91,7 +91,7 @@ export function roleRequired(identity: Identity, person: string | undefined, for
     section(
       'Ask for these lines',
       html`Send them to the people who maintain <code>countersign.yaml</code>.`,
-      html`<div class="stack"><pre class="command"><code>${person === undefined ? people : undefined}${viewers}</code></pre><p>Load this page again after the server has read the change. Approvers need no entry under <code>ui</code>.</p></div>`,
+      html`<div class="stack"><pre class="command"><code>${person === undefined ? people : undefined}${viewers}</code></pre><p>Load this page again after the server has read the change, which takes a restart or <code>--refresh</code>. Approvers need no entry under <code>ui</code>.</p></div>`,
     ),
   ]);
 }
