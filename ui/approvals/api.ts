@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // GET /v1/approvals, as JSON or CSV.
 import { type Column, tableOf } from '../../pages/parts/index.ts';
+import { visibleEnvironment } from '../deployments/index.ts';
 import {
   choiceIn,
-  narrowed,
   numberIn,
   type Reply,
   type Site,
@@ -56,7 +56,8 @@ const COLUMNS = NAMES.map(
   }),
 );
 
-export async function approvalsApi(site: Site, { visitor, query, wantsCsv }: Visit): Promise<Reply> {
+export async function approvalsApi(site: Site, visit: Visit): Promise<Reply> {
+  const { visitor, query, wantsCsv } = visit;
   const state = choiceIn(query, 'state', ['waiting', 'answered', 'approved', 'rejected', 'revoked']);
   const kind = choiceIn(query, 'kind', ['change', 'waiver']);
   const [subject, person] = [textIn(query, 'subject')?.replace(/^sha256:/, ''), textIn(query, 'person')];
@@ -64,7 +65,12 @@ export async function approvalsApi(site: Site, { visitor, query, wantsCsv }: Vis
     limit: numberIn(query, 'limit', { least: 1, most: 500 }) ?? 50,
     before: textIn(query, 'before'),
   };
-  const all = await entriesOf(site, narrowed(visitor.scope, textIn(query, 'environment')));
+  // An empty list for a misspelt or hidden environment would say that nothing waits there.
+  const named = textIn(query, 'environment');
+  const all = await entriesOf(
+    site,
+    named === undefined ? visitor.scope : [visibleEnvironment(site, visit, named)],
+  );
   const [trouble] = all.troubles;
   // A program would take a short list for a complete one.
   if (trouble !== undefined)

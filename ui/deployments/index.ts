@@ -13,6 +13,8 @@ import { logEvents, logPage } from './logs.ts';
 import { STYLE } from './style.ts';
 import { workloadPage, workloadsPage } from './workloads.ts';
 
+export { visibleEnvironment } from './query.ts';
+
 const get = (path: string, handle: Route['handle']): Route => ({ method: 'GET', path, handle });
 
 /** Reads the timelines and the running changes after a start, so that the first visitor need not wait for them. */

@@ -473,7 +473,14 @@ it('a visitor outside the scope finds nothing', async () => {
     await expect(world.post(address, outsider, YES)).rejects.toMatchObject({ code: 'UI_NOT_FOUND' });
   }
   await expect(world.get(`${statement}/file`, outsider)).rejects.toMatchObject({ code: 'UI_NOT_FOUND' });
-  expect(await listOf(world, '?environment=production', outsider)).toEqual({ approvals: [] });
+  for (const query of ['', '?environment=staging'])
+    expect(await listOf(world, query, outsider)).toEqual({ approvals: [] });
+  await expect(listOf(world, '?environment=production', outsider)).rejects.toMatchObject({
+    code: 'UI_NOT_FOUND',
+  });
+  await expect(listOf(world, '?environment=prod', visitorWith())).rejects.toMatchObject({
+    code: 'UI_NOT_FOUND',
+  });
 });
 
 it('/v1/approvals lists missing and given signatures in pages', async () => {
