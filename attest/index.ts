@@ -51,6 +51,7 @@ export {
 } from './ledger/publish/index.ts';
 export {
   checkpointOf,
+  firstChanged,
   openFileRows,
   openReader,
   type Reader,

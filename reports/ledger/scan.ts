@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a whole ledger without keeping its records, so that a report needs the same memory for a year as for a day.
-import { AttestError, openReader, type Row, type Rows, type SigstoreBundle } from '../../attest/index.ts';
+import {
+  AttestError,
+  firstChanged,
+  openReader,
+  type Row,
+  type Rows,
+  type SigstoreBundle,
+} from '../../attest/index.ts';
 import { at } from '../../attest/members.ts';
 import { parseJson } from '../../attest/parse.ts';
 import { DELIVERY_TYPES, setsIn } from '../../engine/record/delivery.ts';
@@ -36,6 +43,8 @@ export type OnProgress = (progress: { readonly done: number; readonly total: num
 export interface LedgerView {
   readonly size: number;
   readonly lists: FindList;
+  /** Whether a rule of retention has removed an entry. */
+  isRemoved(entry: number): boolean;
   /**
    * Visits the decisions of a period in the order of the ledger. That order is not the order of their times, because a spool may be
    * drained late. So all entries are read. Also rejects with {EngineError} RECORD_SHAPE
@@ -69,11 +78,14 @@ export async function withLedger<T>(
     const size = await rows.size();
     if (size < signed) throw lost(`it has ${size} entries, and its newest checkpoint covers ${signed}`);
     const removedBy = await reader.removedBy();
-    let done = 0;
+    let [done, compared] = [0, 0];
     async function* all(): AsyncGenerator<Row> {
       for (let first = 0; first < size; first += ROWS_AT_ONCE) {
         const end = Math.min(size, first + ROWS_AT_ONCE);
-        yield* await wholeStretch(rows, [first, end], removedBy);
+        const stretch = await wholeStretch(rows, [first, end], removedBy);
+        if (end > compared) await refuseChanged(rows, stretch);
+        compared = Math.max(compared, end);
+        yield* stretch;
         done += end - first;
         onProgress?.({ done, total: size });
       }
@@ -81,6 +93,7 @@ export async function withLedger<T>(
     const ledger: LedgerView = {
       size,
       lists: listsIn(place.state),
+      isRemoved: (entry) => removedBy(entry) !== undefined,
       scan: (span, visit) => scan(all(), span, visit),
       row: (entry) => rowAt(rows, entry),
       bundle: (row) => bundleOf(reader, row, believed),
@@ -152,6 +165,12 @@ async function wholeStretch(
   for (let number = from; number < to; number++)
     if (!numbers.has(number) && removedBy(number) === undefined) throw lost(`entry ${number} was deleted`);
   return found;
+}
+
+/** A damaged row no longer says what it is about, or when. A scan would pass over it, although it may hold a violation. */
+async function refuseChanged(rows: Rows, stretch: readonly Row[]): Promise<void> {
+  const changed = await firstChanged(rows, stretch);
+  if (changed !== undefined) throw lost(`entry ${changed.number} is not what the log signed`);
 }
 
 const lost = (what: string): AttestError =>

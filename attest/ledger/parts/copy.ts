@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { join } from 'node:path';
-import { hashLeaf, positionOf } from '../../log/index.ts';
 import { corrupt } from '../failure.ts';
 import { type WrittenPart, writePart } from '../file/index.ts';
-import { leafBody } from '../grow.ts';
+import { firstChanged } from '../reading/changed.ts';
 import type { Row, Rows } from '../reading/rows.ts';
 import type { Keeping } from './keeping.ts';
 
@@ -48,12 +47,7 @@ export async function copyPart(
 
 /** Compares records with the hashes that the log stored of them. @throws {AttestError} LEDGER_CORRUPT */
 async function refuseDamage(rows: Rows, entries: readonly Row[]): Promise<void> {
-  const positions = entries.map(({ number }) => positionOf({ level: 0, index: number }));
-  const leaves = await rows.nodes(positions);
-  for (const [at, position] of positions.entries()) {
-    const [entry, leaf] = [entries[at], leaves.get(position)];
-    if (entry === undefined || (leaf !== undefined && Buffer.compare(hashLeaf(leafBody(entry)), leaf) === 0))
-      continue;
-    throw corrupt(`entry ${entry.number} was changed, so it is neither moved nor removed`);
-  }
+  const changed = await firstChanged(rows, entries);
+  if (changed !== undefined)
+    throw corrupt(`entry ${changed.number} was changed, so it is neither moved nor removed`);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a ledger for auditors, without its key and without changing it.
 // - rows.ts describes the stored rows, and sqlite.ts reads them from a ledger's folder.
-// - reader.ts makes proofs from the rows.
+// - reader.ts makes proofs from the rows, and changed.ts finds a damaged row without a proof.
+export { firstChanged } from './changed.ts';
 export { checkpointOf, openReader, type Reader, type SignedCheckpoint } from './reader.ts';
 export type { Row, Rows } from './rows.ts';
 export { openFileRows } from './sqlite.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Rows that somebody deleted from a ledger: no report passes over them.
+// Rows that were deleted from a ledger, or damaged in it: no report passes over them.
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -39,11 +39,25 @@ function after(sql: string): string {
 }
 
 describe.each([
-  ['the first', 'DELETE FROM entry WHERE number = 0', 'entry 0 was deleted'],
-  ['one between', 'DELETE FROM entry WHERE number = 2', 'entry 2 was deleted'],
-  ['the last', 'DELETE FROM entry WHERE number = 3', 'it has 3 entries, and its newest checkpoint covers 4'],
-  ['all', 'DELETE FROM entry', 'it has 0 entries, and its newest checkpoint covers 4'],
-])('a ledger of which %s was deleted', (_, sql, what) => {
+  ['the first was deleted', 'DELETE FROM entry WHERE number = 0', 'entry 0 was deleted'],
+  ['one between was deleted', 'DELETE FROM entry WHERE number = 2', 'entry 2 was deleted'],
+  [
+    'the last was deleted',
+    'DELETE FROM entry WHERE number = 3',
+    'it has 3 entries, and its newest checkpoint covers 4',
+  ],
+  ['all were deleted', 'DELETE FROM entry', 'it has 0 entries, and its newest checkpoint covers 4'],
+  [
+    'one is no longer JSON',
+    "UPDATE entry SET payload = x'00' WHERE number = 2",
+    'entry 2 is not what the log signed',
+  ],
+  [
+    'one was dated back to before the period',
+    "UPDATE entry SET payload = CAST(replace(CAST(payload AS TEXT), '2026-11', '2025-11') AS BLOB) WHERE number = 2",
+    'entry 2 is not what the log signed',
+  ],
+])('a ledger among whose rows %s', (_, sql, what) => {
   it('is reported as damaged by every command that reads that period', async () => {
     const state = after(sql);
     const run = (...argv: string[]): Promise<Outcome> =>
