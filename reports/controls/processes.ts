@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The processes that records give evidence for. A new process is a new row of PROCESSES.
 
-import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { plural } from '../../pages/report/words.ts';
 import { isStopped, NOTES } from './observed.ts';
 
@@ -31,6 +31,11 @@ const isApproved: Test = ({ approvalRule: { required, got } = { required: [], go
   required.some(({ count }) => count > 0) &&
   required.every(({ role, count }) => got.filter((one) => one.role === role).length >= count);
 
+/** The webhook notes why a request passes in a protected environment. Such a note is not a warning. */
+const isPass = ({ rule, result }: RecordedFinding): boolean =>
+  result === 'skip' &&
+  /^delivery\.(?:approved|kept|unchanged|derived|helm-release|replaceable|connect|unprotected)$/.test(rule);
+
 const PROCESSES = new Map<string, Process>([
   [
     'policy-checks',
@@ -46,7 +51,7 @@ const PROCESSES = new Map<string, Process>([
       isCause: () => true,
       hasWarnings: ({ findings, omittedFindings = [] }) =>
         omittedFindings.length > 0 ||
-        findings.some(({ rule, waiver }) => waiver === undefined && !NOTES.includes(rule)),
+        findings.some((one) => one.waiver === undefined && !NOTES.includes(one.rule) && !isPass(one)),
     },
   ],
   [

@@ -79,6 +79,11 @@ describe('a control', () => {
     expect(assessed(control, [{}]).status).toBe('covered');
   });
 
+  it('counts a warning, but not the note that an admission was approved', () => {
+    const decisions = [recorded({ result: 'warn' }), recorded({ result: 'skip', rule: 'delivery.approved' })];
+    expect(assessed(ofProcess, decisions).reason).toContain('1 of them with warnings');
+  });
+
   it('about policy checks says how many changes had warnings', () => {
     expect(assessed(ofProcess, [{}, recorded({ result: 'warn', inherited: true })]).reason).toBe(
       '2 of 2 allowed changes had a passed policy check, 1 of them with warnings',
