@@ -22,6 +22,8 @@ export interface Survey {
   readonly environments: ReadonlySet<string | undefined>;
   readonly rules: RecordedRules;
   readonly deliveries: readonly DeliveryEntry[];
+  /** Whether retention has removed records that may belong to the period. */
+  readonly lacksRemoved: boolean;
   /** Verifies a record. Only a valid record of the same environment can revoke it. */
   stateOf(record: Recorded): RecordState;
 }
@@ -34,9 +36,10 @@ export async function surveyOf(ledger: LedgerView, { span, given, isAsked }: Sel
   // A verdict other than allow is not a fault, because a denial is evidence too.
   const isValid = (record: Recorded): boolean =>
     checksOf(record, given).every(({ name, holds }) => holds || name === 'decision');
-  let decisions = 0;
+  let [decisions, first, last] = [0, Infinity, -1];
   const deliveries = await ledger.scan(span, async (stored) => {
     const { scope, previous } = stored.decision;
+    [first, last] = [Math.min(first, stored.row.number), stored.row.number];
     if (!isAsked(scope.environment)) return;
     decisions++;
     environments.add(scope.environment);
@@ -51,5 +54,18 @@ export async function surveyOf(ledger: LedgerView, { span, given, isAsked }: Sel
       revoked.has(keyOf(record.decision.scope.environment, digestOfStatement(record.statement)));
     return isRevoked ? 'revoked' : 'valid';
   }
-  return { decisions, environments, rules, deliveries, stateOf };
+  return {
+    decisions,
+    environments,
+    rules,
+    deliveries,
+    lacksRemoved: hasRemoved(ledger, first, last),
+    stateOf,
+  };
+}
+
+/** The time of a removed record is unknown. It may belong to a period if it stood among the records of that period, or next to them. */
+function hasRemoved({ isRemoved }: LedgerView, first: number, last: number): boolean {
+  for (let entry = first - 1; entry <= last + 1; entry++) if (isRemoved(entry)) return true;
+  return false;
 }

@@ -52,8 +52,9 @@ export const OWN_RULES: readonly string[] = [
 /** The metadata of a rule that reports use. */
 export type RuleMetadata = Pick<
   Rule,
-  'title' | 'controls' | 'evidenceFrom' | 'actsAt' | 'fileTypes' | 'effectiveOn'
->;
+  'title' | 'controls' | 'evidenceFrom' | 'actsAt' | 'fileTypes' | 'effectiveOn' | 'isSeverityAssumed'
+> &
+  Partial<Pick<Rule, 'severity'>>;
 
 /** The rules of one policy, and the files that define them. */
 export interface RulesWithSources {

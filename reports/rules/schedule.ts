@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // How strictly a rule is enforced today, and on which days it becomes stricter.
-import type { Project } from '../../engine/context/project.ts';
+import type { Environment, Project } from '../../engine/context/project.ts';
 import { type Enforce, enforcementAt, enforceOf, type Schedule } from '../../engine/decide/enforcement.ts';
-import type { Rule } from '../../engine/policy/index.ts';
+import { limitedBy } from '../../engine/decide/fail_on.ts';
+import type { Severity } from '../../engine/decide/finding.ts';
+import { type Pack, type Rule, severityIn } from '../../engine/policy/index.ts';
 import type { Tools } from '../../project/policies/request.ts';
 import { enforcementsOf } from '../../project/policies/settings.ts';
 
@@ -40,6 +42,20 @@ export function stagesAt(enforce: Enforce, effectiveOn: string | undefined, now:
     ...(denyFrom === undefined ? {} : { denyFrom: own !== undefined && own > denyFrom ? own : denyFrom }),
   };
 }
+
+/** Whether the `failOn` of an environment lets a rule only warn. A pack of the environment may rate the rule differently. */
+export const isBelowLimit = (
+  { failOn }: Environment,
+  packs: readonly Pack[],
+  {
+    code,
+    severity,
+    isSeverityAssumed,
+  }: Pick<Rule, 'code' | 'isSeverityAssumed'> & { readonly severity?: Severity | undefined },
+): boolean =>
+  severity !== undefined &&
+  !isSeverityAssumed &&
+  limitedBy(failOn, 'fail', severityIn(packs, { code, severity })) !== 'fail';
 
 /** `warns from 2027-01-15`, `denies from 2027-02-01` */
 export const datesOf = ({ warnFrom, denyFrom }: Stages): readonly string[] => [

@@ -67,8 +67,10 @@ export function openAssessments(site: Site, run: Runners['assess']): Assessments
       const [newest] = known;
       const assessed = known.find((job) => job.state === 'done')?.answer;
       if (newest === undefined) return { first: start() };
-      if (assessed === undefined) return { first: isDue(newest) ? start() : newest };
       const ended = known.find((job) => 'endedAt' in job);
+      // A damaged ledger proves nothing, so an earlier result must not go on showing that controls hold.
+      const isDamaged = ended?.state === 'failed' && ended.failure.code === 'LEDGER_CORRUPT';
+      if (assessed === undefined || isDamaged) return { first: isDue(newest) ? start() : newest };
       const outdated = outdatedBy(assessed, scope, period) ?? (newest.state === 'done' ? undefined : 'age');
       const next = outdated !== undefined && isDue(newest) ? unlessFull(start) : newest;
       return {

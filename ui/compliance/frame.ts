@@ -84,11 +84,14 @@ function timeNote({ assessed, outdated, next, failure, filter }: View, path: str
   return html`<div class="note compliance-note"><p>${mark('warn', html`<b>This is the assessment of ${timePart(assessed.at)}. ${OUTDATED[outdated]}</b>`)}</p>${failed}<p>${following}</p></div>`;
 }
 
-function warnings({ assessed, cells }: View): Part {
+function warnings({ assessed, cells, exceptions }: View): Part {
+  const gaps = new Set(exceptions.flatMap(({ kind, name }) => (kind === 'coverage gap' ? [name] : []))).size;
+  const unrecorded = html`<span>The guard had <a href="#exceptions">${plural(gaps, 'coverage gap')}</a> in this period. Changes may have passed without a record, and no status counts them.</span>`;
   const invalid = cells.reduce((sum, cell) => sum + cell.invalid, 0);
   const unverified = html`<span>${plural(invalid, 'record')} could not be verified, which makes every control of the environment a gap. Run <code>countersign records verify</code>.</span>`;
   return [
     ...(invalid === 0 ? [] : [mark('deny', unverified)]),
+    ...(gaps === 0 ? [] : [mark('warn', unrecorded)]),
     ...assessed.limits.map((limit) => mark('warn', limit)),
   ].map((warning) => html`<p class="note compliance-note">${warning}</p>`);
 }

@@ -2,7 +2,6 @@
 // The rules that a visitor may see, and how each environment enforces them.
 import type { Environment } from '../../engine/context/project.ts';
 import { enforceOf, type Schedule } from '../../engine/decide/enforcement.ts';
-import { limitedBy } from '../../engine/decide/fail_on.ts';
 import { SEVERITIES, type Severity } from '../../engine/decide/finding.ts';
 import { FINDING_HELP } from '../../engine/error_help.ts';
 import { type Pack, type PackName, type Rule, readPack, severityIn } from '../../engine/policy/index.ts';
@@ -10,7 +9,7 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { readRulePage, shippedCodes } from '../../project/policies/pages.ts';
 import { enforcementsOf } from '../../project/policies/settings.ts';
 import { pageOf } from '../../reports/rules/page.ts';
-import { stagesAt } from '../../reports/rules/schedule.ts';
+import { isBelowLimit, stagesAt } from '../../reports/rules/schedule.ts';
 import { type ReadingThread, within } from '../diff/index.ts';
 import { environmentsOf } from '../records/index.ts';
 import type { Scope, Site } from '../site/index.ts';
@@ -119,13 +118,11 @@ export function openCatalogue(
           rule.effectiveOn,
           site.host.now(),
         );
-        const isBelowLimit =
-          stages.mode !== 'audit' &&
-          limitedBy(environment.failOn, 'fail', rule.isSeverityAssumed ? undefined : severity) !== 'fail';
+        const isMild = stages.mode !== 'audit' && isBelowLimit(environment, listed, rule);
         const parameters = [...(environment.packs ?? []), ...(project?.policies ?? [])]
           .map((one) => one.parameters?.[code])
           .findLast((one) => one !== undefined);
-        return { ...(isBelowLimit ? { mode: 'warn' } : stages), severity, isBelowLimit, parameters };
+        return { ...(isMild ? { mode: 'warn' } : stages), severity, isBelowLimit: isMild, parameters };
       },
     };
   };

@@ -151,6 +151,12 @@ describe('the page of a control', () => {
     );
   });
 
+  it('names a coverage gap right below a status that holds', async () => {
+    expect(wordsOf(await get(`${ACME}/controls/R-1`))).toMatch(
+      /R-1 holds .* The guard had 1 coverage gap .* First day/,
+    );
+  });
+
   it('links to the records that cause a gap, and to those that prove it', async () => {
     const row = (number: number, rest: string): string => `${id(number)},${NOW.toISOString()},${rest}`;
     expect(await rows(CONTROL, 'records')).toEqual([
@@ -214,11 +220,11 @@ describe('every page', () => {
 
 /** A section whose jobs answer with the assessment from above, or fail. */
 function repeating(changes: Partial<Assessed> = {}) {
-  const control = { starts: 0, isBroken: false };
+  const control = { starts: 0, failure: '' };
   const assess: Runners['assess'] = async ({ edition, now }) => {
     control.starts++;
-    if (control.isBroken || assessed === undefined)
-      return { state: 'failed', failure: { code: 'LEDGER_CORRUPT', message: 'the ledger is damaged' } };
+    if (control.failure !== '' || assessed === undefined)
+      return { state: 'failed', failure: { code: control.failure, message: 'it went wrong' } };
     const entries = world.site.records.progress().total;
     return {
       state: 'done',
@@ -293,18 +299,27 @@ describe('an assessment', () => {
 
   it('shows a failure with or without an earlier result, and tries again later', async () => {
     const pages = repeating();
-    pages.control.isBroken = true;
+    pages.control.failure = 'LEDGER_UNAVAILABLE';
     expect(wordsOf(await pages.ready(HOME))).toContain(
-      'The assessment could not be made The ledger is damaged. LEDGER_CORRUPT',
+      'The assessment could not be made It went wrong. LEDGER_UNAVAILABLE',
     );
-    pages.control.isBroken = false;
+    pages.control.failure = '';
     later(10_000);
     expect(await pages.ready(HOME)).toMatchObject({ title: 'Compliance' });
-    pages.control.isBroken = true;
+    pages.control.failure = 'LEDGER_UNAVAILABLE';
     later(16 * 60_000);
     expect(wordsOf(await pages.ready(HOME))).toMatch(
-      /\(last assessment\) .* The last attempt at a newer one failed\. The ledger is damaged/,
+      /\(last assessment\) .* The last attempt at a newer one failed\. It went wrong/,
     );
+  });
+
+  it('is no longer shown or downloaded once the ledger is found damaged', async () => {
+    const pages = repeating();
+    await pages.ready(HOME);
+    pages.control.failure = 'LEDGER_CORRUPT';
+    later(16 * 60_000);
+    expect(await pages.ready(HOME)).toMatchObject({ title: 'The assessment could not be made' });
+    await expect(pages.get(`${ACME}/oscal.json`)).rejects.toMatchObject({ code: 'UI_UNAVAILABLE' });
   });
 });
 
@@ -327,6 +342,48 @@ describe('the key ui.frameworks', () => {
       code: 'POLICY_METADATA',
       message: 'two frameworks have the name "acme"',
     });
+  });
+});
+
+describe('a rule below the failOn of an environment', () => {
+  it('is not shown as enforced there', async () => {
+    const mild = await openWorld({
+      project: PROJECT.replace('rules: {pod.privileged: warn}', 'failOn: critical'),
+      records: ['staging', 'production'].map((environment) => ({ environment, with: { passed } })),
+    });
+    try {
+      const pages = mild.open();
+      await pages.ready(HOME);
+      expect(bodyOf(await pages.get(`${ACME}/controls/N-1?format=csv&table=rules`))).toContain(
+        'network.ingress-tls,"staging (only warns today), production"',
+      );
+    } finally {
+      await mild.close();
+    }
+  });
+});
+
+describe('a period from which retention has removed records', () => {
+  it('says that the statuses rest on the remaining records', async () => {
+    const thinned = await openWorld({
+      project: PROJECT.replace(
+        '.countersign}',
+        '.countersign, retention: [{environment: staging, keep: 30d}]}',
+      ),
+      records: [{ environment: 'staging', daysAgo: 50 }],
+    });
+    const records = (...argv: string[]) => thinned.command('records', ...argv, ...thinned.project);
+    try {
+      await record(thinned.state, [{ environment: 'production', daysAgo: 40 }]);
+      await records('archive', '--all');
+      await record(thinned.state, [{ environment: 'production', daysAgo: 1 }]);
+      expect((await records('retain', '--today', '2026-12-17')).out).toContain('removed 1 ');
+      const pages = thinned.open();
+      expect(wordsOf(await pages.ready(HOME))).toContain('Retention has removed records');
+      expect(wordsOf(await pages.ready(`${HOME}?from=2026-12-10`))).not.toContain('Retention');
+    } finally {
+      await thinned.close();
+    }
   });
 });
 

@@ -15,6 +15,7 @@ const PROJECT = `environments:
     failOn: high
     packs: [{name: baseline, parameters: {images.registry: {registries: [a.example]}}}]
     rules: {images.digest: {mode: audit, denyFrom: 2027-01-15}}
+ui: {frameworks: [soc2]}
 `;
 
 let world: World;
@@ -53,6 +54,12 @@ describe('the list of rules', () => {
   it('has a rule without metadata, with a page of its own', async () => {
     expect(await rowOf('main.deny')).toBe('main.deny,,,,,1,0,0');
     expect(titleOf(await world.get('/ui/policies/rules/main.deny'))).toBe('main.deny');
+  });
+
+  it('links a rule only to the frameworks that the pages show', async () => {
+    const body = bodyOf(await world.get('/ui/policies/rules/images.registry'));
+    expect(body.match(/(?<=\/frameworks\/)[^/]+/g)).toEqual(['soc2']);
+    expect(body).toContain('iso27001:');
   });
 
   it('shows a viewer nothing of other environments', async () => {

@@ -3,6 +3,7 @@
 
 import type { Enforcement } from '../../../engine/decide/enforcement.ts';
 import { EngineError } from '../../../engine/error.ts';
+import { readPack } from '../../../engine/policy/index.ts';
 import { placeOf } from '../../../pages/escape/place.ts';
 import {
   type AssessedFramework,
@@ -14,7 +15,8 @@ import {
 import { type Counter, causesIn, emptyCounter, proofsIn } from '../../../reports/controls/counter.ts';
 import type { Framework } from '../../../reports/controls/framework.ts';
 import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
-import { stagesIn } from '../../../reports/rules/schedule.ts';
+import type { RuleMetadata } from '../../../reports/rules/known.ts';
+import { isBelowLimit, stagesIn } from '../../../reports/rules/schedule.ts';
 import { repositoryOf } from '../../records/owners.ts';
 import { sees } from '../../site/index.ts';
 import {
@@ -73,6 +75,10 @@ export async function assessAll(
     }),
     inTwoReadings(onProgress),
   );
+  if (assessed.survey.lacksRemoved)
+    limits.add(
+      'Retention has removed records that may belong to this period. The statuses rest on the remaining records.',
+    );
   if (!projects.isComplete())
     limits.add('There are too many projects to list them all. The totals include every project.');
   if (!collected.isComplete)
@@ -146,22 +152,12 @@ const shownOf = ({ framework, controls, problems }: AssessedFramework, source: s
 });
 
 function slicer({ frameworks, gaps, counters: environments }: AssessedLedger, question: LedgerQuestion) {
-  const stagesOf = stagesIn(question.found?.project, { ...question, now: question.given.now });
   const rules = new Map(
     frameworks.flatMap(({ controls, rules: facts }) =>
       controls.flatMap(({ codes }) => codes.map((code) => [code, facts.metadata.get(code)] as const)),
     ),
   );
-  const lenient = new Map(
-    [...environments.keys()].map((environment) => {
-      const stages = stagesOf(environment);
-      const modes = [...rules].map(([code, rule]): [string, Enforcement] => [
-        code,
-        stages(code, rule).mode ?? 'deny',
-      ]);
-      return [environment, new Map(modes.filter(([, mode]) => mode !== 'deny'))];
-    }),
-  );
+  const lenient = new Map([...environments.keys()].map((name) => [name, lenientIn(name, rules, question)]));
   return (counters: Counters, project: string | undefined): Slice => {
     const all = frameworks.map((framework) =>
       [...counters].map(([environment, counter]): Details => {
@@ -183,4 +179,24 @@ function slicer({ frameworks, gaps, counters: environments }: AssessedLedger, qu
     }));
     return { cells, details: all.map(packDetails) };
   };
+}
+
+/** The rules that do not deny in an environment today, with their modes. */
+function lenientIn(
+  name: string | undefined,
+  rules: ReadonlyMap<string, RuleMetadata | undefined>,
+  question: LedgerQuestion,
+): ReadonlyMap<string, Enforcement> {
+  const { found, installation, reader, given } = question;
+  const environment = found?.project.environments.find((one) => one.name === name);
+  if (environment === undefined) return new Map();
+  const stages = stagesIn(found?.project, { installation, reader, now: given.now })(name);
+  const packs = (environment.packs ?? []).map(({ name: pack, version = 1 }) =>
+    readPack(installation.policies, { name: pack, version }, reader),
+  );
+  const modes = [...rules].map(([code, rule]): [string, Enforcement] => {
+    const { mode = 'deny' } = stages(code, rule);
+    return [code, mode === 'deny' && isBelowLimit(environment, packs, { ...rule, code }) ? 'warn' : mode];
+  });
+  return new Map(modes.filter(([, mode]) => mode !== 'deny'));
 }
