@@ -6,9 +6,13 @@ import { organisationPage } from './pages/organisation.ts';
 import { overviewPage } from './pages/overview.ts';
 import { STYLE } from './pages/style.ts';
 import { SUMMARY_PATH } from './request.ts';
+import { watchHealth } from './summary/health.ts';
 import { openSummaries } from './summary/summaries.ts';
 
-export function overviewSection(site: Site): Section {
+const HEALTH_MS = 5_000;
+
+export function overviewSection(site: Site, healthMs = HEALTH_MS): Section {
+  const stopWatching = watchHealth(site, healthMs);
   const summaries = openSummaries(site);
   const answers = [
     [ADDRESSES.overview(), overviewPage],
@@ -23,5 +27,6 @@ export function overviewSection(site: Site): Section {
       handle: (visit) => answer(site, summaries, visit),
     })),
     style: STYLE,
+    close: async () => stopWatching(),
   };
 }

@@ -15,7 +15,7 @@ import type { RecordIndex } from './records.ts';
 
 /** Tells live pages and caches that something has changed. */
 export interface Updates {
-  announce(subject: 'records' | 'statements' | 'project' | 'cluster'): void;
+  announce(subject: 'records' | 'statements' | 'project' | 'cluster' | 'health'): void;
   /** Returns the function that ends the listening. */
   listen(listener: (subject: Parameters<Updates['announce']>[0]) => void): () => void;
 }

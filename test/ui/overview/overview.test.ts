@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { gapStatement } from '../../../engine/record/gap.ts';
+import { reportStatement } from '../../../reports/packs/sealed.ts';
 import { isSummary } from '../../../reports/summary/shape.ts';
 import type { Summary } from '../../../reports/summary/summary.ts';
 import { overviewSection } from '../../../ui/overview/index.ts';
-import type { Change, HealthCheck, Section, ServerLink, Site } from '../../../ui/site/index.ts';
+import {
+  type Change,
+  type HealthCheck,
+  openUpdates,
+  type Section,
+  type ServerLink,
+  type Site,
+} from '../../../ui/site/index.ts';
 import { bodyOf, type Decided, type Given, NOW, testSite, visit, visitorWith, wordsOf } from '../site.ts';
 
 const person = (name: string, group: string): string =>
@@ -363,16 +371,47 @@ describe('health', () => {
     );
   });
 
+  it('is unknown while the newest records, which may hold a gap, are not read', async () => {
+    const records = { ...site.records, progress: () => ({ done: 6, total: 6_000 }) };
+    expect((await summaryOf(overviewSection({ ...site, records }))).health.state).toBe('unknown');
+  });
+
+  it('fails if the newest records were deleted from the ledger', async () => {
+    const rows = async () => ({ ...(await site.rows()), size: async () => 2 });
+    const { health, incomplete } = await summaryOf(overviewSection({ ...site, rows }));
+    expect([health.state, incomplete.length]).toEqual(['failing', 1]);
+  });
+
+  it('makes live pages load again when it changes, and only then', async () => {
+    const reports = [[GOOD], [GOOD], [GOOD], [FAILING]];
+    const [announced, asked] = [[] as number[], Promise.withResolvers<void>()];
+    const server = serverWith(async () => reports.shift() ?? [FAILING]);
+    const updates = openUpdates();
+    updates.listen(() => {
+      announced.push(reports.length);
+      if (reports.length === 0) asked.resolve();
+    });
+    const watched = overviewSection({ ...site, server, updates }, 1);
+    await asked.promise;
+    await watched.close?.();
+    expect(announced).toEqual([3, 0]);
+  });
+
   it('leads the headline when a part fails', async () => {
     expect((await summaryOf(failing)).headline).toBe(
       'The guard has a fault, and 2 more things need attention',
     );
   });
 
-  it('warns of a recent gap in the guard', async () => {
+  it('warns of a recent gap in the guard, also behind many other statements', async () => {
     const time = NOW.toISOString();
     const gap = gapStatement({ time, cause: 'off', from: time, to: time, environments: ['production'] });
-    const { health } = await summaryOf(overviewSection(await siteWith({ records: [Buffer.from(gap)] })));
+    const reports = Array.from({ length: 100 }, (_, files) =>
+      reportStatement({ sha256: 'a'.repeat(64), files }, NOW),
+    );
+    const { health } = await summaryOf(
+      overviewSection(await siteWith({ records: [Buffer.from(gap), ...reports] })),
+    );
     expect(health.checks.at(-1)).toMatchObject({
       part: 'Earlier coverage',
       state: 'warning',

@@ -7,12 +7,14 @@ import { plural } from '../../../pages/parts/index.ts';
 import { messageOf } from '../../../project/cause.ts';
 import type { Health, HealthState } from '../../../reports/summary/summary.ts';
 import { DAY_MS } from '../../records/index.ts';
-import type { HealthCheck, Site } from '../../site/index.ts';
+import type { HealthCheck, IndexedRecord, RecordIndex, Site } from '../../site/index.ts';
 import type { Question } from './question.ts';
 
 /** The worst first. */
 const STATES: readonly HealthState[] = ['failing', 'warning', 'unknown', 'good'];
-const MOST_STATEMENTS = 100;
+const STATEMENTS_AT_ONCE = 100;
+/** On a busy server the index is always a moment behind. Only a longer lag is worth a word. */
+export const USUAL_LAG = 1_000;
 
 const worstOf = (checks: readonly HealthCheck[]): HealthState =>
   STATES.find((state) => checks.some((check) => check.state === state)) ?? 'unknown';
@@ -25,9 +27,38 @@ export const NOT_ASKED: HealthCheck = {
   next: 'run countersign status --server URL, or countersign doctor',
 };
 
-export async function healthOf(site: Site, question: Question): Promise<Health> {
-  const checks = [...(await ofServer(site)), ...ofIndex(site), ...(await ofCoverage(site, question))];
+/** Says so if the ledger is shorter than its newest checkpoint. The index cannot notice that, because it sees no hole. */
+export async function lostIn(site: Site): Promise<string | undefined> {
+  try {
+    const rows = await site.rows();
+    // The checkpoint is read first, because records that are added meanwhile only make the ledger longer.
+    const signed = (await rows.lastCheckpoint())?.size ?? 0;
+    const size = await rows.size();
+    return size < signed
+      ? `the ledger has ${size} entries, and its newest checkpoint covers ${signed}`
+      : undefined;
+  } catch {
+    // The index reports a ledger that cannot be read.
+    return undefined;
+  }
+}
+
+/** @param lost the result of `lostIn` */
+export async function healthOf(site: Site, question: Question, lost: string | undefined): Promise<Health> {
+  const checks = [...(await ofServer(site)), ...ofIndex(site, lost), ...(await ofCoverage(site, question))];
   return { state: worstOf(checks), checks: question.isAdministrator ? checks : withoutDetails(checks) };
+}
+
+/** Makes live pages load again when a part changes its state. A failing guard may write no record, so nothing else would announce it. */
+export function watchHealth(site: Site, everyMs: number): () => void {
+  let known: string | undefined;
+  async function look(): Promise<void> {
+    const states = JSON.stringify((await ofServer(site)).map(({ part, state }) => [part, state]));
+    if (states !== known) site.updates.announce('health');
+    known = states;
+  }
+  const timer = setInterval(look, everyMs).unref();
+  return () => clearInterval(timer);
 }
 
 async function ofServer({ server }: Site): Promise<readonly HealthCheck[]> {
@@ -48,8 +79,8 @@ async function ofServer({ server }: Site): Promise<readonly HealthCheck[]> {
 }
 
 /** A server reports on its ledger itself, but cannot know whether old records can still be read. */
-function ofIndex({ records, server }: Site): readonly HealthCheck[] {
-  const { total, trouble } = records.progress();
+function ofIndex({ records, server }: Site, lost: string | undefined): readonly HealthCheck[] {
+  const { done, total, trouble = lost } = records.progress();
   const part = server === undefined ? 'Ledger' : 'Reading of the ledger';
   if (trouble !== undefined)
     return [
@@ -60,15 +91,21 @@ function ofIndex({ records, server }: Site): readonly HealthCheck[] {
         next: 'run countersign records verify',
       },
     ];
+  if (total - done > USUAL_LAG)
+    return [
+      {
+        part,
+        state: 'unknown',
+        text: 'The newest records are not read yet, so a recent gap in the guard may be missing.',
+      },
+    ];
   if (server !== undefined || total === 0) return [];
   return [{ part, state: 'good', text: `It has ${plural(total, 'record')} and can be read.` }];
 }
 
 /** The server's own checks are about now. The ledger also knows when changes could pass unjudged in the last seven days. */
 async function ofCoverage({ records }: Site, { now }: Question): Promise<readonly HealthCheck[]> {
-  const gap = records
-    .list({ scope: 'all', kind: 'other', from: now.getTime() - 7 * DAY_MS }, { limit: MOST_STATEMENTS })
-    .records.find(({ predicateType }) => predicateType === DELIVERY_TYPES['coverage-gap']);
+  const gap = lastGap(records, now.getTime() - 7 * DAY_MS);
   if (gap === undefined) return [];
   const row = await records.row(gap.entry).catch(() => undefined);
   const outcome = row && outcomeOf(parseJson(Buffer.from(row.payload).toString('utf8')));
@@ -80,6 +117,13 @@ async function ofCoverage({ records }: Site, { now }: Question): Promise<readonl
       next: 'run countersign records list --type coverage-gap, and compare the times with the audit log of the cluster',
     },
   ];
+}
+
+/** Gaps share their kind with other statements, such as the signatures of reports, so the search may take several pages. */
+function lastGap(records: RecordIndex, from: number, before?: number): IndexedRecord | undefined {
+  const page = records.list({ scope: 'all', kind: 'other', from }, { limit: STATEMENTS_AT_ONCE, before });
+  const gap = page.records.find(({ predicateType }) => predicateType === DELIVERY_TYPES['coverage-gap']);
+  return gap ?? (page.next === undefined ? undefined : lastGap(records, from, page.next));
 }
 
 const PLAIN: Readonly<Record<HealthState, string>> = {

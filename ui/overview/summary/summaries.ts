@@ -10,7 +10,7 @@ import type { Site } from '../../site/index.ts';
 import { attentionOf, headlineOf, unsignedIn } from './attention.ts';
 import { openChangesReader } from './changes.ts';
 import { withOwners } from './exceptions.ts';
-import { healthOf } from './health.ts';
+import { healthOf, lostIn, USUAL_LAG } from './health.ts';
 import { ownersOf, rulesOf } from './organisation.ts';
 import { filterOf, lastDays, type Question } from './question.ts';
 import { trendOf } from './trend.ts';
@@ -30,7 +30,8 @@ export function openSummaries(site: Site): Summaries {
 
   async function overview(question: Question): Promise<Overview> {
     const { scope, now, isAdministrator } = question;
-    const unread = unreadIn(site);
+    const lost = await lostIn(site);
+    const unread = lost === undefined ? unreadIn(site) : [LOST];
     const troubles = new Set(unread);
     const note = (text: string, why: string): undefined =>
       void troubles.add(isAdministrator ? `${text}: ${why}` : `${text}.`);
@@ -51,7 +52,7 @@ export function openSummaries(site: Site): Summaries {
       Promise.all(environmentsOf(site, scope).map(stateOf)),
       exceptionsOf(site, scope).catch(noting(STATEMENTS)),
       unsignedIn(site, question).catch(noting(STATEMENTS)),
-      healthOf(site, question),
+      healthOf(site, question, lost),
     ]);
     if (oldest < Infinity)
       troubles.add(
@@ -88,10 +89,8 @@ export function openSummaries(site: Site): Summaries {
 
 const STILL_READING =
   'The changes of the environments are still being read. Load the page again in a moment.';
+const LOST = 'Some records are missing from the ledger, so lists and counts are incomplete.';
 const STATEMENTS = 'Some signed statements cannot be read, so approvals and exceptions may be missing';
-
-/** On a busy server the index is always a moment behind. Only a longer lag is worth a word. */
-const USUAL_LAG = 1_000;
 
 function unreadIn({ records }: Site): readonly string[] {
   const { done, total, trouble } = records.progress();
