@@ -10,6 +10,8 @@ export interface Period {
 }
 
 const HEIGHT = 130;
+/** Without a least range, a single denial would fill the chart. */
+const LEAST_RANGE = 4;
 const TEXT = 18;
 /** A phone has room for this many labels. */
 const LABELS = 5;
@@ -26,7 +28,7 @@ const short = (count: number): string =>
  */
 export function barsPart(periods: readonly Period[], description: string): Html {
   const [up, down] = [most(periods.map((one) => one.denials)), most(periods.map((one) => one.waivers))];
-  const scale = HEIGHT / Math.max(1, up + down);
+  const scale = HEIGHT / Math.max(LEAST_RANGE, up + down);
   const base = TEXT + Math.round(up * scale);
   const bottom = base + Math.round(down * scale) + 2 * TEXT;
   const every = Math.ceil(periods.length / LABELS);

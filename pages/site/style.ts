@@ -31,7 +31,7 @@ const TABLES = `
 .sheet thead th { padding-top: 0; border: 0; color: var(--quiet); font-size: .8125rem; font-weight: 400; vertical-align: bottom; }
 .sheet .figure { text-align: right; } .sheet small { display: block; font-weight: 400; } .sheet small code { font-size: .75rem; }
 .sheet td { overflow-wrap: anywhere; }
-@media (min-width: 46rem) { .sheet tbody th { min-width: 9rem; } .sheet td:not(.figure) > div { min-width: 5.5rem; } }
+@media (min-width: 46rem) { .sheet .figure + :not(.figure) { padding-left: 1rem; } .sheet tbody th { min-width: 9rem; } .sheet td:not(.figure) > div { min-width: 5.5rem; } }
 @media screen and (max-width: 45.99rem) {
   .sheet, .sheet tbody, .sheet tbody tr, .sheet tbody th { display: block; }
   .sheet thead { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
@@ -39,7 +39,9 @@ const TABLES = `
   .sheet tbody th, .sheet td { padding: .125rem 0; border: 0; }
   .sheet td { display: grid; grid-template-columns: 7rem minmax(0, 1fr); gap: .75rem; align-items: baseline; } .sheet td.figure { text-align: left; }
   .sheet td::before { content: attr(data-label) / ""; color: var(--quiet); font-size: .8125rem; }
-  .sheet td:has(> div:empty) { display: none; }
+  .sheet td.figure:is(.figure + *, :has(+ .figure)) { display: inline-grid; grid-template-columns: auto; gap: 0; min-width: 4rem; padding-right: 1rem; }
+  .sheet tr > td.figure:last-child { padding-right: 0; }
+  .sheet td:has(> div:empty) { display: none !important; }
 }`;
 
 const CHARTS = `

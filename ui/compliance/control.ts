@@ -99,7 +99,7 @@ export function controlSheet(view: View, framework: Placed, id: string | undefin
         results.length === 0
           ? 'No decision was recorded'
           : gapsText(gaps.length, results.length, 'environment'),
-        'A finding is let through if it was neither denied nor waived. One such finding makes a gap.',
+        'A finding is let through if it was neither denied nor waived. One such finding makes a gap. Denials include checks that only lacked approvals.',
         html`<div class="stack">${pagedPart(view, path, 'environments', tables.environments)}${remedies(gaps)}</div>`,
       ),
       rulesSections(view, path, results, tables),

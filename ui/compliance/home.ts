@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first page: how each framework stands, and where the gaps and exceptions are.
-import { type Column, html, mark, type Part, plural, section, tableOf } from '../../pages/parts/index.ts';
+import {
+  type Cell,
+  type Column,
+  html,
+  mark,
+  meterPart,
+  type Part,
+  plural,
+  section,
+  tableOf,
+} from '../../pages/parts/index.ts';
 import { withQuery } from '../site/index.ts';
 import { evidenceAddress, PATHS } from './addresses.ts';
 import { breakdownOf, COUNT_COLUMNS, gapsText } from './breakdown.ts';
@@ -19,6 +29,13 @@ function statusCell({ counts }: Row): { readonly text: string; readonly shown: P
   return { text: status, shown: html`<span class="compliance-status">${statusPart(status)}</span>` };
 }
 
+/** Controls that do not apply are left out. */
+function shareCell({ counts }: Row): Cell {
+  const all = counts === undefined ? 0 : counts.covered + counts.gap;
+  if (counts === undefined || all === 0) return undefined;
+  return { text: '', shown: meterPart(counts.covered / all) };
+}
+
 const columnsOf = ({ filter }: View): readonly Column<Row>[] => [
   {
     name: 'Framework',
@@ -28,6 +45,7 @@ const columnsOf = ({ filter }: View): readonly Column<Row>[] => [
     }),
   },
   { name: 'Status', cell: statusCell },
+  { name: 'Share that holds', only: 'page', cell: shareCell },
   ...COUNT_COLUMNS,
 ];
 
@@ -59,7 +77,7 @@ export function homeSheet(view: View): Sheet {
       }),
       section(
         faulty === 0 ? gapsText(withGaps, rows.length, 'framework') : 'Frameworks',
-        'A control holds only if signed records prove it. Open a framework to see its controls.',
+        'A control is one requirement of a framework, and holds only if signed records prove it. Open a framework to see its controls.',
         pagedPart(view, PATHS.home, 'frameworks', frameworks),
       ),
       exceptionsSection(view, PATHS.home, view.exceptions),

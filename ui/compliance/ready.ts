@@ -129,7 +129,7 @@ export function readyPage(
     section(
       'Completeness',
       'A report cannot prove that no record was left out.',
-      html`<div class="stack"><p>Only the whole ledger shows that. Verify it with <code>countersign records verify</code>.${wider}</p><div><p>Then make the same report from that ledger, and compare the records:</p>${commandPart(commandOf(order))}</div></div>`,
+      html`<div class="stack"><p>Only the whole ledger shows that no record is missing. Verify the ledger with <code>countersign records verify</code>.${wider}</p><div><p>Then make the same report from that ledger, and compare the records:</p>${commandPart(commandOf(order))}</div></div>`,
     ),
   ];
   return { kind: 'page', title, current: 'compliance', main };

@@ -48,7 +48,7 @@ function trafficCheck({ vitals }: Readings): HealthCheck {
       `No admission has reached this server ${period}.`,
       'If the cluster has changed meanwhile, run countersign doctor.',
     );
-  const text = `${plural(count, 'admission')} ${period}, 99 % of them within ${withinMs.toLocaleString('en-US')} ms.`;
+  const text = `${plural(count, 'admission')} ${period}, 99% of them within ${withinMs.toLocaleString('en-US')} ms.`;
   if (errors > 0)
     return check(
       errors === count ? 'failing' : 'warning',

@@ -67,7 +67,7 @@ function publishingCheck(readings: Readings): HealthCheck | undefined {
 
 export const sourceChecks = (readings: Readings): readonly HealthCheck[] =>
   seriesOf(readings, 'record_source_age_seconds').map(([source, seconds]) => {
-    const check = checksOf(`Record source ${source}`);
+    const check = checksOf(`Record source (${source})`);
     const [isUp, isStale] = [
       gaugeOf(readings, 'record_source_up', source) === 1,
       seconds > STALE_SOURCE_SECONDS,

@@ -182,7 +182,7 @@ export async function policiesPage(
       ? undefined
       : section(
           `${plural(fired.length, 'rule')} fired`,
-          'The numbers count decisions: checks, admissions and scans.',
+          'The numbers count checks, admissions and scans. Each number opens all decisions in which the rule fired.',
           tablePart(tableFor('Rules that fired', fired, catalogue, counts), csv),
         ),
     quiet.length === 0

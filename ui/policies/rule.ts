@@ -82,8 +82,8 @@ export async function rulePage(
 }
 
 const ORIGINS = {
-  shipped: 'It comes with Countersign.',
-  own: 'It is in one of your policies. This text is from its metadata.',
+  shipped: 'This rule comes with Countersign.',
+  own: 'This rule is in one of your policies. This text is from its metadata.',
   engine: 'Countersign itself checks this, without a policy.',
   recorded: 'Only records name it.',
 } as const;
@@ -103,8 +103,8 @@ function leadOf({ catalogue, rule }: RuleView): Part {
       : [html`${verbs[mode]} in ${names.length > 5 ? plural(names.length, 'environment') : listed(names)}`];
   });
   return parts.length === 0
-    ? 'It applies in none of the environments that you see.'
-    : html`It ${parts.map((part, index) => [index === 0 ? '' : '; it ', part])}.`;
+    ? 'This rule applies in none of the environments that you see.'
+    : html`This rule ${parts.map((part, index) => [index === 0 ? '' : '; it ', part])}.`;
 }
 
 function textPart({ site, rule: { markdown, controls, origin }, catalogue }: RuleView): Part {
@@ -210,7 +210,7 @@ function trendSection({ site, rule }: RuleView, days: readonly Day[]): Part {
     : 'The ledger is still being counted, so there may be more.';
   if (fired.length === 0)
     return section(
-      isCounted(site) ? 'It did not fire' : 'No finding so far',
+      isCounted(site) ? 'The rule did not fire' : 'No finding so far',
       sentence,
       html`<p>No decision has a denial, a warning or a waiver of this rule.</p>`,
     );

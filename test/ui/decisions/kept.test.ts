@@ -228,7 +228,7 @@ describe('a replay', () => {
   it('counts a rule of the Project among the rules, with its own page', async () => {
     expect(titleOf(await world.get('/ui/policies'))).toBe('1 of 1 rule fired in 30 days');
     expect(wordsOf(await world.get('/ui/policies/rules/shop.debug'))).toMatch(
-      /No debugging It denies in production\. .*turn debugging off/,
+      /No debugging This rule denies in production\. .*turn debugging off/,
     );
   });
 });

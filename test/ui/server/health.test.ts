@@ -33,12 +33,12 @@ describe('the health of a server', () => {
   it('describes each part that the server uses', () => {
     expect(healthOf(READINGS).map(({ state, part, text }) => `${state} ${part}: ${text}`)).toEqual([
       'good Webhook: The server is ready.',
-      'good Admissions: 20 admissions in the last 15 minutes, 99 % of them within 5 ms.',
+      'good Admissions: 20 admissions in the last 15 minutes, 99% of them within 5 ms.',
       'good Ledger: Records can be stored.',
       'good Certificate of the webhook: Expires in 40 days.',
       'good Signing key: No Project limits the key that signs the records.',
       'good Policies: The policies were loaded 5 min ago.',
-      'good Record source a: The source was read under a minute ago.',
+      'good Record source (a): The source was read under a minute ago.',
       'good Registration: The webhook configuration in the cluster is current.',
       'good Coverage: This replica has seen no gap in the last hour.',
     ]);
@@ -66,8 +66,8 @@ describe('the health of a server', () => {
     ['Certificate of the CA: warning', {}, { certificate_expiry_timestamp_seconds: [['ca', SECONDS + 1]] }],
     ['Policies: warning', { refreshFailure: 'a syntax error' }, {}],
     ['Policies: failing', {}, { policy_loaded_timestamp_seconds: [] }],
-    ['Record source a: warning', {}, { record_source_up: [['a', 0]] }],
-    ['Record source a: failing', {}, { record_source_age_seconds: [['a', 301]] }],
+    ['Record source (a): warning', {}, { record_source_up: [['a', 0]] }],
+    ['Record source (a): failing', {}, { record_source_age_seconds: [['a', 301]] }],
     ['Registration: failing', {}, { registration_ok: [[0]] }],
     ['Coverage: failing', {}, { coverage_gap_open: [[1]] }],
     ['Coverage: warning', {}, { coverage_gap_timestamp_seconds: [['off', SECONDS - 60]] }],

@@ -126,7 +126,7 @@ function rulesPart(rules: readonly RuleRow[], denials: number, request: Overview
   const [first] = rules;
   if (first === undefined || first.denied === 0) return undefined;
   return section(
-    `${plural(rules.filter(({ denied }) => denied > 0).length, 'rule')} denied`,
+    `${plural(rules.filter(({ denied }) => denied > 0).length, 'rule')} caused denials`,
     [
       html`<code>${first.id}</code> is behind ${first.denied.toLocaleString('en-US')} of ${plural(denials, 'denial')}.`,
       rules.length > MOST_RULES ? morePart(ADDRESSES.policies(), 'See all rules') : undefined,

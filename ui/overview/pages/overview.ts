@@ -124,7 +124,7 @@ function exceptionsPart(overview: Overview, request: OverviewRequest): Html {
 
 function healthPart({ health }: Overview, request: OverviewRequest): Html {
   const good = health.checks.filter(({ state }) => state === 'good').length;
-  const sentence = `${plural(health.checks.length, 'part')} checked, ${good} in order.${request.isAdministrator ? '' : ' Administrators see the details.'}`;
+  const sentence = `The guard is the webhook with its ledger and certificates. ${good} of ${plural(health.checks.length, 'part')} ${good === 1 ? 'is' : 'are'} known to work.${request.isAdministrator ? '' : ' Administrators see the details.'}`;
   return html`<div id="health">${section(healthText(health), sentence, sheetPart(healthTable(health), csvAddress('health', request)))}</div>`;
 }
 

@@ -62,7 +62,7 @@ function changeIn(days: readonly Counted[], today: number): Pick<Trend, 'finding
   const amount = before < 10 ? `from ${before} to ${after}` : `by ${percent}%`;
   return {
     finding: percent === 0 ? 'Denials are steady' : `Denials are ${after < before ? 'down' : 'up'} ${amount}`,
-    text: `The 7 days before today had ${plural(after, 'denial')}, after ${before.toLocaleString('en-US')} in the week before. Decisions with a waiver went from ${week(2, 'waived')} to ${week(1, 'waived')}.`,
+    text: `The 7 days before today had ${plural(after, 'denial')}, and the week before them had ${before.toLocaleString('en-US')}. Decisions with a waiver went from ${week(2, 'waived')} to ${week(1, 'waived')}.`,
   };
 }
 

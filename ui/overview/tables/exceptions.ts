@@ -66,7 +66,7 @@ export const exceptionsTable = (exceptions: readonly OpenException[], { now }: F
         name: 'Signed by',
         cell: ({ signers }) => ({
           text: signers.join(', '),
-          shown: signers.join(', ') || html`<span class="quiet">the Project</span>`,
+          shown: signers.join(', ') || html`<span class="quiet">nobody</span>`,
         }),
       },
       { name: 'Projects', only: 'csv', cell: ({ owners }) => owners.project.join(', ') },
