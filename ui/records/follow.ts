@@ -3,6 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { AttestError } from '../../attest/error.ts';
 import { type Removal, readRemoval, ruleOf } from '../../attest/ledger/parts/removal.ts';
+import { firstChanged } from '../../attest/ledger/reading/changed.ts';
 import { openReader } from '../../attest/ledger/reading/reader.ts';
 import { isUnreadable, type Row, type Rows } from '../../attest/ledger/reading/rows.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
@@ -129,7 +130,7 @@ async function rowsIn(
   until: number,
 ): Promise<{ found: ReadonlyMap<number, Row>; why: string }> {
   try {
-    const read = await rows.entries(first, until);
+    const read = await unchanged(rows, await rows.entries(first, until));
     return { found: new Map(read.map((row) => [row.number, row])), why: 'the ledger is damaged there' };
   } catch (error) {
     const isLasting = error instanceof AttestError && /^(?:ARCHIVE_|LEDGER_CORRUPT)/.test(error.code);
@@ -139,4 +140,13 @@ async function rowsIn(
       first < here && here < until ? (await rowsIn(rows, here, until)).found : new Map<number, Row>();
     return { found, why: error.message };
   }
+}
+
+/** The rows that are what the log signed. A changed row could turn a denial into an allow, or hide it from the counts. */
+async function unchanged(rows: Rows, read: readonly Row[]): Promise<readonly Row[]> {
+  const readable = read.filter((row) => !isUnreadable(row));
+  if ((await firstChanged(rows, readable)) === undefined) return readable;
+  const kept: Row[] = [];
+  for (const row of readable) if ((await firstChanged(rows, [row])) === undefined) kept.push(row);
+  return kept;
 }

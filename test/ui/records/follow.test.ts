@@ -130,7 +130,10 @@ describe('the index', () => {
     expect(index.progress()).toEqual({ done: 1, total: 1 });
   });
 
-  it('names a damaged record, lists the others, and adds the record once it is restored', async () => {
+  it.each([
+    ['an unreadable', { payloadType: '', publicKey: new Uint8Array() }],
+    ['a changed', { payload: Buffer.from('{}') }],
+  ])('names %s record, lists the others, and adds the record once it is restored', async (_, damage) => {
     const sources = await sourcesWith([
       { application: 'one' },
       { application: 'two' },
@@ -138,9 +141,7 @@ describe('the index', () => {
     ]);
     const damaged = reopened(sources, (rows) => ({
       entries: async (from, to) =>
-        (await rows.entries(from, to)).map((row) =>
-          row.number === 1 ? { ...row, payloadType: '', publicKey: new Uint8Array() } : row,
-        ),
+        (await rows.entries(from, to)).map((row) => (row.number === 1 ? { ...row, ...damage } : row)),
     }));
     const index = await indexOf(damaged);
     expect([index.progress().trouble, namesIn(index)]).toEqual([
