@@ -8,6 +8,7 @@ import { type Pack, type PackName, type Rule, readPack, severityIn } from '../..
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { readRulePage, shippedCodes } from '../../project/policies/pages.ts';
 import { enforcementsOf } from '../../project/policies/settings.ts';
+import { readFramework, shippedFrameworks } from '../../reports/controls/framework.ts';
 import { pageOf } from '../../reports/rules/page.ts';
 import { isBelowLimit, stagesAt } from '../../reports/rules/schedule.ts';
 import { type ReadingThread, within } from '../diff/index.ts';
@@ -46,6 +47,8 @@ export interface Catalogue {
   /** Undefined if the rule does not apply there. */
   appliedIn(environment: Environment, rule: Described): Applied | undefined;
   packOf(name: PackName): Pack;
+  /** The name of the shipped framework whose controls have this prefix, if the pages show that framework. */
+  frameworkOf(prefix: string): string | undefined;
 }
 
 const WAIT_MS = 3000;
@@ -66,6 +69,19 @@ export function openCatalogue(
     packs.set(`${name}@${version}`, pack);
     return pack;
   };
+  let frameworks: ReadonlyMap<string, string> | undefined;
+  function frameworkOf(prefix: string): string | undefined {
+    frameworks ??= new Map(
+      shippedFrameworks(installation.policies).map((name) => [
+        readFramework(name, installation.policies, tools.reader).prefix,
+        name,
+      ]),
+    );
+    const name = frameworks.get(prefix);
+    return name !== undefined && (site.found()?.project.ui?.frameworks?.includes(name) ?? true)
+      ? name
+      : undefined;
+  }
   let builtIn: ReadonlyMap<string, Described> | undefined;
   let last: { readonly key: string; readonly rules: OwnRules } | undefined;
 
@@ -108,6 +124,7 @@ export function openCatalogue(
       lack: typeof read === 'string' ? read : undefined,
       describe: (code) => all.get(code) ?? deliveryRule(code),
       packOf,
+      frameworkOf,
       appliedIn(environment, rule) {
         const { code, origin } = rule;
         const listed = (environment.packs ?? []).map(packOf);

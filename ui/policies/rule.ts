@@ -107,7 +107,7 @@ function leadOf({ catalogue, rule }: RuleView): Part {
     : html`This rule ${parts.map((part, index) => [index === 0 ? '' : '; it ', part])}.`;
 }
 
-function textPart({ site, rule: { markdown, controls, origin }, catalogue }: RuleView): Part {
+function textPart({ rule: { markdown, controls, origin }, catalogue }: RuleView): Part {
   if (markdown === undefined)
     return html`<p>This server has no description. Run <code>countersign explain RULE --policy FOLDER</code> where the policy is.</p>`;
   const target = (written: string): string | undefined => {
@@ -117,14 +117,14 @@ function textPart({ site, rule: { markdown, controls, origin }, catalogue }: Rul
   };
   // The page has the title and the severity above, and its own headings come before those of the text.
   const text = markdown.replace(/^# .*\s*(?:\*\*Severity\*\* .*)?/, '');
-  // The frameworks of the user's own rules need not have pages, and the Project may show only some of the shipped ones.
-  const shown = site.found()?.project.ui?.frameworks;
+  // The frameworks of the user's own rules need not have pages.
   const links = listed(
     controls.map((control) => {
-      const [framework = '', ...id] = control.split(':');
-      return origin === 'shipped' && (shown?.includes(framework) ?? true)
-        ? html`<a href="${PATHS.control(framework, id.join(':'))}">${control}</a>`
-        : control;
+      const [prefix = '', ...id] = control.split(':');
+      const framework = origin === 'shipped' ? catalogue.frameworkOf(prefix) : undefined;
+      return framework === undefined
+        ? control
+        : html`<a href="${PATHS.control(framework, id.join(':'))}">${control}</a>`;
     }),
   );
   return html`<div class="stack"><div class="prose policy-text">${markdownPart(text, target, 3)}</div>${controls.length === 0 ? undefined : facts([['Controls', links]])}</div>`;

@@ -15,7 +15,7 @@ const PROJECT = `environments:
     failOn: high
     packs: [{name: baseline, parameters: {images.registry: {registries: [a.example]}}}]
     rules: {images.digest: {mode: audit, denyFrom: 2027-01-15}}
-ui: {frameworks: [soc2]}
+ui: {frameworks: [soc2, cis-kubernetes]}
 `;
 
 let world: World;
@@ -57,8 +57,8 @@ describe('the list of rules', () => {
   });
 
   it('links a rule only to the frameworks that the pages show', async () => {
-    const body = bodyOf(await world.get('/ui/policies/rules/images.registry'));
-    expect(body.match(/(?<=\/frameworks\/)[^/]+/g)).toEqual(['soc2']);
+    const body = bodyOf(await world.get('/ui/policies/rules/rbac.wildcard'));
+    expect(body.match(/(?<=\/frameworks\/)[^/]+/g)).toEqual(['cis-kubernetes', 'soc2']);
     expect(body).toContain('iso27001:');
   });
 
