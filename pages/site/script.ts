@@ -78,7 +78,10 @@ if (document.body.dataset.events) {
   addEventListener('pagehide', () => { wasAway = true; events?.close(); });
 }`;
 
-/** Appends `line` events to an element with `data-follow`, and keeps the last 2,000. An `end` event says why the stream has ended. */
+/**
+ * Appends `line` events to an element with `data-follow`, and keeps the last 2,000. An `end` event says why the stream has ended. A hidden
+ * tab gives its connection up, and loads the newest lines when it is shown again.
+ */
 const LOGS = `
 for (const log of document.querySelectorAll('[data-follow]')) {
   const lines = new EventSource(log.dataset.follow);
@@ -92,6 +95,14 @@ for (const log of document.querySelectorAll('[data-follow]')) {
   lines.addEventListener('line', ({ data }) => append(data));
   lines.addEventListener('end', ({ data }) => { lines.close(); say(data); });
   lines.addEventListener('error', () => { lines.close(); say('The log is no longer followed. ', reloadLink('Follow it again')); });
+  let isPaused = false;
+  const pause = () => {
+    if (!document.hidden) return void (isPaused && location.reload());
+    isPaused ||= lines.readyState !== EventSource.CLOSED;
+    lines.close();
+  };
+  pause();
+  document.addEventListener('visibilitychange', pause);
 }`;
 
 export const SCRIPT = `'use strict';\n(() => {${TIMES}${LIVE}${LOGS}\n})();\n`;
