@@ -16,6 +16,8 @@ const NEXT = {
   'approval.rejected': 'stop',
   'record.unverified': 'stop',
   'record.revoked': 'stop',
+  'record.superseded': 'stop',
+  'record.refused': 'stop',
   'record.audit': 'stop',
   findings: 'stop',
 } as const satisfies Record<Cause, string>;

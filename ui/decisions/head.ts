@@ -58,6 +58,14 @@ export function wordsOf(view: DecisionView): Words {
   if (code === 'approval.rejected') return { kind: 'deny', title: 'Rejected', lead: why };
   if (code === 'record.revoked' || code === 'statement.revoked')
     return { kind: 'deny', title: 'Revoked: this decision allows nothing', lead: why };
+  if (code === 'record.superseded')
+    return {
+      kind: 'warn',
+      title: 'Allowed, and since superseded',
+      lead: `${why} Going back to this one requires a rollback, or a new check.`,
+    };
+  if (code === 'record.refused')
+    return { kind: 'deny', title: 'Allowed, but the webhook refuses it', lead: why };
   if (code === 'statement.unverified')
     return {
       kind: 'error',

@@ -72,7 +72,8 @@ components:
           type: string
           description: >-
             The rule of a finding, or one of `approval.missing`, `check.needed`, `approval.rejected`, `record.unverified`,
-            `record.revoked`, `record.expired`, `record.audit`, `statement.revoked`, `statement.unverified` and `findings`.
+            `record.revoked`, `record.expired`, `record.superseded`, `record.refused`, `record.audit`, `statement.revoked`,
+            `statement.unverified` and `findings`.
         message: {type: string, description: 'For a finding this is the title of its rule, because records hold no messages.'}
         severity: {enum: [critical, high, medium, low]}
         object: {type: string, description: '`<group>/<Kind>/<namespace>/<name>`'}

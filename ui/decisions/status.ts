@@ -8,6 +8,7 @@ import {
   revokedAmong,
   setRejected,
 } from '../../engine/approved/revoked.ts';
+import { isProtected } from '../../engine/context/delivery.ts';
 import { APPROVAL_RULE, REJECTED_RULE } from '../../engine/people/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { plural } from '../../pages/parts/index.ts';
@@ -20,6 +21,8 @@ export type Cause =
   | 'record.unverified'
   | 'record.revoked'
   | 'record.expired'
+  | 'record.superseded'
+  | 'record.refused'
   | 'record.audit'
   | 'statement.revoked'
   | 'statement.unverified'
@@ -53,7 +56,7 @@ export async function statusOf(site: Site, own: Proved): Promise<Status> {
   const { decision, proof } = own;
   const isOpen = proof.fault === undefined && decision.phase === 'check';
   const waits = isOpen && lacksOnlyApprovals(decision);
-  if (isOpen && (waits || decision.verdict === 'allow') && !(await isCaughtUp(site))) throw stillReading();
+  if (isOpen && (waits || decision.verdict === 'allow') && !(await isCurrent(site))) throw stillReading();
   const by = (waits ? await laterCheck(site, own) : undefined) ?? own;
   const isRecorded =
     by.proof.fault !== undefined || by.decision.phase !== 'check' || by.decision.verdict !== 'deny';
@@ -62,6 +65,13 @@ export async function statusOf(site: Site, own: Proved): Promise<Status> {
   if (reason === undefined) return { status: 'allow', by, approvals };
   const isPending = reason.code === APPROVAL_RULE || reason.code === 'check.needed';
   return { status: isPending ? 'pending' : 'deny', reason, by, approvals };
+}
+
+/** An index in trouble may not know that the ledger has grown, so the ledger itself is asked then. */
+async function isCurrent(site: Site): Promise<boolean> {
+  if (!(await isCaughtUp(site))) return false;
+  const { done, trouble } = site.records.progress();
+  return trouble === undefined || done >= (await (await site.rows()).size());
 }
 
 /** The latest verified check of the same set, environment and application, if it is newer than this one. */
@@ -103,7 +113,24 @@ async function reasonOf(site: Site, proved: Proved, approvals: ApprovalState): P
   const isLate = startBy !== undefined && site.host.now().getTime() > Date.parse(startBy);
   return isLate
     ? { code: 'record.expired', message: `it had to be applied for the first time by ${startBy}` }
-    : undefined;
+    : refusalOf(site, proved);
+}
+
+/** The reason why the webhook of a protected environment would not let the set of an allow start. */
+async function refusalOf(site: Site, { indexed, decision }: Proved): Promise<Status['reason']> {
+  const environment = site
+    .found()
+    ?.project.environments.find(({ name }) => name === decision.scope.environment);
+  if (environment === undefined || !isProtected(environment)) return undefined;
+  const { stage } = (await site.changes.find(environment.name, decision.set.digest.sha256)) ?? {};
+  if (stage === 'superseded')
+    return { code: 'record.superseded', message: 'a newer change has started in the cluster' };
+  const bundles = ((await site.server?.sets()) ?? []).filter(({ record }) => record === indexed.digest);
+  // Anybody who can publish can add a damaged copy of a bundle.
+  const bundle = bundles.find(({ refusal }) => refusal === undefined) ?? bundles[0];
+  const hasStarted = stage === 'applying' || stage === 'applied';
+  const why = bundle?.refusal ?? bundle?.revoked ?? (hasStarted ? undefined : bundle?.startRefusal);
+  return why && { code: 'record.refused', message: `the webhook refuses its bundle: ${why.message}` };
 }
 
 /** The same revocations and rejections that a protected environment obeys. */

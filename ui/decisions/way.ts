@@ -3,7 +3,16 @@
 import { isAmong } from '../../engine/context/people.ts';
 import { isWaivable } from '../../engine/people/index.ts';
 import { commandLine } from '../../pages/escape/shell.ts';
-import { commandPart, type Html, html, listed, type Part, plural, section } from '../../pages/parts/index.ts';
+import {
+  capitalised,
+  commandPart,
+  type Html,
+  html,
+  listed,
+  type Part,
+  plural,
+  section,
+} from '../../pages/parts/index.ts';
 import { fixSteps } from '../../pages/report/steps.ts';
 import { waitsFor } from '../people/index.ts';
 import { ADDRESSES } from '../site/index.ts';
@@ -35,7 +44,8 @@ export function waySection(view: DecisionView, findings: Findings): Part {
 function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Html[] {
   const { decision, status, later } = view;
   const code = status.reason?.code;
-  if (code === undefined || code === 'record.expired' || decision.phase === 'audit') return [];
+  const isOver = code === 'record.expired' || code === 'record.superseded';
+  if (code === undefined || isOver || decision.phase === 'audit') return [];
   const again = step(
     'Check again',
     html`Run the job with <code>countersign check</code> again. Its new record decides.`,
@@ -51,6 +61,8 @@ function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Ht
   if (code === 'statement.unverified') return [step('Have the statement restored', ruleCure(code)), again];
   if (code === 'approval.rejected')
     return [step('Change the objects', 'Or ask the person who rejected them to take it back.'), again];
+  if (code === 'record.refused' && view.change?.remedy !== undefined)
+    return [step('Publish a bundle that the webhook accepts', capitalised(view.change.remedy))];
   if (code === 'check.needed') return [again];
   if (code === 'approval.missing') return [approveStep(view, true), again];
   if (code !== 'findings') return later === undefined ? [again] : [];

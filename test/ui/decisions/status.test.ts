@@ -235,6 +235,18 @@ describe('an allow', () => {
     for (const address of [`/v1/decisions/${id}`, '/v1/decisions/unknown', '/ui/decisions?format=csv'])
       await expect(visit(section, address)).rejects.toMatchObject({ code: 'UI_UNAVAILABLE' });
   });
+
+  it('is not given while the index has stopped following the ledger', async () => {
+    const { id } = await world.add(change('stopped'));
+    const last = { ...world.site.records.progress(), trouble: 'the disk is full' };
+    const section = decisionsSection({
+      ...world.site,
+      records: { ...world.site.records, progress: () => last },
+    });
+    expect(JSON.parse(bodyOf(await visit(section, `/v1/decisions/${id}`))).status).toBe('allow');
+    await world.add(change('not indexed'));
+    await expect(visit(section, `/v1/decisions/${id}`)).rejects.toMatchObject({ code: 'UI_UNAVAILABLE' });
+  });
 });
 
 describe('a record that no trusted key has signed', () => {
