@@ -49,7 +49,7 @@ export function excerptOf(lines: readonly string[], marked: readonly number[]): 
 const shortened = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text);
 
 const SECRET =
-  /(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|encryption)[-_]?key)["']?$/i;
+  /(?:passw(?:or)?d|passphrase|secret|token|credentials?|secret_key|(?:api|access|private|encryption)[-_]?key)["']?$/i;
 const PAIR = /^(\s*(?:- )?\s*)(["']?[\w.-]+["']?)(\s*:\s+)(\S.*)$/;
 /** Values that cannot be secrets: booleans, numbers, and the start of a nested value. */
 const HARMLESS = /^(?:true|false|null|~|\d+|[[{|>&*].*)$/;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which values of an object a page must not show.
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
-import { isSecretName } from '../report/excerpt.ts';
+import { isSecretName, withoutSecret } from '../report/excerpt.ts';
 
 /** `all`: no value below is shown. `secret` and `metadata`: the place is a Secret or its metadata, where only known members are shown. */
 export type Hiding = 'none' | 'all' | 'secret' | 'metadata';
@@ -17,11 +17,13 @@ export const isMapping = (value: unknown): value is Readonly<Record<string, unkn
 
 const at = (value: unknown, key: string): unknown => (isMapping(value) ? value[key] : undefined);
 
-/** The hiding of a value itself. A Secret may also stand inside another object, such as a template. */
-export const hidingOf = (value: unknown, given: Hiding): Hiding =>
-  given === 'none' && at(value, 'kind') === 'Secret' && at(value, 'apiVersion') !== undefined
-    ? 'secret'
-    : given;
+/** The hiding of a value itself. A Secret may also stand inside another object, such as a template, or have a misspelt head. */
+export function hidingOf(value: unknown, given: Hiding): Hiding {
+  const kind = at(value, 'kind');
+  const isSecret = typeof kind === 'string' && kind.toLowerCase() === 'secret';
+  const isObject = ['apiVersion', 'data', 'stringData'].some((key) => at(value, key) !== undefined);
+  return given === 'none' && isSecret && isObject ? 'secret' : given;
+}
 
 /** The places in an object at which a rule about secrets has found a credential. No name gives these away. */
 export const credentialsIn = (
@@ -35,11 +37,49 @@ export const credentialsIn = (
 const IN_TEXT = [
   /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
   /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key) ?= ?\\?["']?)[^\s"'\\&;]+/gi,
+  /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key)\\?" ?: ?\\?")[^"\\]+/gi,
 ];
 
-/** Hides the password of an address, and the value in `--password=…`. */
+/** Hides the password of an address, and the values in `--password=…` and `"password": "…"`. */
 export const withoutPasswords = (text: string): string =>
   IN_TEXT.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), text);
+
+const SECRET_IN_JSON = /"kind"\s*:\s*"Secret"/;
+const SECRET_IN_YAML = /^[\s-]*kind:\s*["']?Secret["']?\s*$/m;
+
+/** Whether a text is hidden as a whole, because its secret parts cannot be told from the others. */
+export function isSecretText(text: string): boolean {
+  // A text with carriage returns is shown quoted, on one line.
+  const lines = text.includes('\r') ? text.split(/\r\n?|\n/) : [];
+  const hasSecretLine = withoutSecrets(lines).some((line, index) => line !== lines[index]);
+  return hasSecretLine || text.includes('PRIVATE KEY-----') || SECRET_IN_JSON.test(text);
+}
+
+/** Whether an item of a list is the value of a flag such as `--password`, which is the item before it. */
+export const isSecretArgument = (item: unknown, before: unknown): boolean =>
+  typeof item === 'string' &&
+  !item.startsWith('-') &&
+  typeof before === 'string' &&
+  /^--?[\w.-]+$/.test(before) &&
+  isSecretName(before);
+
+const KEY = /^([\s-]*)["']?([\w.-]+)["']?:(?:\s+(.*))?$/;
+
+/** The lines of a file inside an object, without passwords and without the values of a Secret that the file has. */
+export function withoutSecrets(lines: readonly string[]): readonly string[] {
+  const hasSecret = lines.some((line) => SECRET_IN_YAML.test(line));
+  /** Lines with a deeper indent than this belong to a hidden value. */
+  let depth = Number.POSITIVE_INFINITY;
+  return lines.map((line, index) => {
+    const indent = line.search(/\S/);
+    if (indent < 0) return line;
+    if (indent > depth) return `${line.slice(0, indent)}${HIDDEN}`;
+    const [, start = '', key = '', value = ''] = KEY.exec(line) ?? [];
+    const isData = hasSecret && /^(?:string)?data$/i.test(key);
+    depth = isData || (isSecretName(key) && /^[|>]/.test(value)) ? start.length : Number.POSITIVE_INFINITY;
+    return isData && value !== '' ? `${start}${key}: ${HIDDEN}` : withoutSecret(line, lines[index - 1] ?? '');
+  });
+}
 
 /** The hiding of a member. A misspelt member of a Secret is hidden too, because it may hold the values. */
 export function hidingBelow(parent: unknown, key: string, hiding: Hiding): Hiding {

@@ -1,8 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes an object as lines of YAML. Each line knows its place in the object, so findings and differences can point to it.
 import { pointerOf } from '../../engine/fix/pointer.ts';
-import { withoutSecret } from '../report/excerpt.ts';
-import { HIDDEN, type Hiding, hidingBelow, hidingOf, isMapping, withoutPasswords } from './hidden.ts';
+import {
+  HIDDEN,
+  type Hiding,
+  hidingBelow,
+  hidingOf,
+  isMapping,
+  isSecretArgument,
+  isSecretText,
+  withoutPasswords,
+  withoutSecrets,
+} from './hidden.ts';
 
 export interface YamlLine {
   /** The line to show. It has no secret value, and a very long line is cut. */
@@ -69,15 +78,13 @@ export function yamlLinesOf(
   function scalar(start: string, value: unknown, place: Place): void {
     const exact = `${start} ${scalarOf(value)}`;
     const isFound = credentials.some((pointer) => `${pointerOf(place.steps)}/`.startsWith(`${pointer}/`));
-    if (place.hiding !== 'none' || isFound || exact.includes('PRIVATE KEY-----'))
+    if (place.hiding !== 'none' || isFound || (typeof value === 'string' && isSecretText(value)))
       add(place, exact, `${start} ${HIDDEN}`);
     else if (typeof value === 'string' && value.includes('\n') && !value.includes('\r')) {
       const parent = add(place, `${start} ${value.endsWith('\n') ? '|' : '|-'}`);
       const texts = value.replace(/\n$/, '').split('\n');
-      for (const [index, text] of texts.entries()) {
-        const shown = withoutSecret(text, texts[index - 1] ?? '');
-        add({ ...place, parent }, `${place.indent}${text}`, `${place.indent}${shown}`);
-      }
+      for (const [index, shown] of withoutSecrets(texts).entries())
+        add({ ...place, parent }, `${place.indent}${texts[index]}`, `${place.indent}${shown}`);
     } else {
       const note = noteOf(place.steps, value);
       add(place, exact, note === undefined ? exact : `${exact}  # ${note}`);
@@ -88,7 +95,8 @@ export function yamlLinesOf(
     for (const [index, item] of list.entries()) {
       const own = { ...place, steps: [...place.steps, String(index)], indent: `${place.indent}  ` };
       const dash = `${place.indent}-`;
-      if (!isFilled(item)) scalar(dash, item, own);
+      if (isSecretArgument(item, list[index - 1])) scalar(dash, item, { ...own, hiding: 'all' });
+      else if (!isFilled(item)) scalar(dash, item, own);
       else if (isMapping(item)) members(item, own, `${dash} `);
       else below(item, { ...own, parent: add(own, dash) });
     }

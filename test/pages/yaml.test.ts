@@ -43,6 +43,21 @@ describe('the lines of an object', () => {
       'an address, a flag and a file',
       { a: 'postgres://u:hunter2@db', b: ['--password=hunter2'], c: 'x: 1\ntoken: hunter2\n' },
     ],
+    ['a Secret with a misspelt kind', { apiVersion: 'v1', kind: 'secret', stringData: { a: 'hunter2' } }],
+    [
+      'a Secret in a text',
+      {
+        flow: 'kind: Secret\ndata: {a: hunter2}\n',
+        json: '{"kind": "Secret", "data": {"a": "hunter2"}}',
+        windows: 'kind: Secret\r\ndata:\r\n  a: hunter2\r\n',
+      },
+    ],
+    [
+      'a password in JSON, in a block and after its flag',
+      { a: '{"password": "hunter2"}', b: 'password: |\n  hunter2\n', c: ['--db-password', 'hunter2'] },
+    ],
+    ['a file from Windows', { a: 'user: me\r\npassword: hunter2\r\n' }],
+    ['the key of a web framework', { env: [{ name: 'SECRET_KEY', value: 'hunter2' }] }],
     ['a private key', { a: '-----BEGIN PRIVATE KEY-----\nhunter2\n' }],
   ])('hide the values of %s', (_, value) => {
     expect([textOf(value).includes('hunter2'), textOf(value).includes('(hidden)')]).toEqual([false, true]);
@@ -55,6 +70,12 @@ describe('the lines of an object', () => {
     );
     expect(lines.map(({ text }) => text)).toEqual(['data:', '  config: (hidden)', '  configs: open']);
     expect(withoutHidden('given "AKIA\\"1234", not open', lines)).toBe('given "(hidden)", not open');
+  });
+
+  it('show the rest of a text that has a Secret', () => {
+    const file = (value: string) =>
+      `stringData:\n  ${value}\nkind: Secret\n---\nkind: Pod\nspec:\n  hostPID: true\n`;
+    expect(parse(textOf({ file: file('a: hunter2') }))).toEqual({ file: file('(hidden)') });
   });
 
   it('show the name of a Secret that an object refers to', () => {
