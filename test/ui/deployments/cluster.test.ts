@@ -234,5 +234,7 @@ it.each([
   ['Back-off pulling image "web:1"', 'Back-off pulling image "web:1"'],
   ['env[0]: Invalid value: "hunter2": too long', 'env[0]: Invalid value: …'],
   ['patch {\\"name\\":\\"KEY\\",\\"value\\":\\"hunter2\\"}', 'patch {\\"name\\":\\"KEY\\",\\"value\\":…'],
+  ['error when applying patch: {"data":{"key":"aHVudGVyMg=="}}', 'error when applying patch: {"data":…'],
+  ['failed to load data: timeout', 'failed to load data: timeout'],
   ['admission webhook "other.example" denied the request: hunter2', 'An admission webhook denied a request'],
 ])('the message %j is shown as %j', (message, shown) => expect(safeMessage(message)).toBe(shown));
