@@ -4,6 +4,7 @@ import {
   ADDRESSES,
   type Change,
   type Reply,
+  refuseUnknown,
   type Site,
   textIn,
   UiError,
@@ -51,6 +52,7 @@ export function changesCsv(
 }
 
 export async function deploymentsAnswer(site: Site, visit: Visit): Promise<Reply> {
+  refuseUnknown(visit.query, ['environment', 'project', 'stage', 'limit', 'before', 'format']);
   const named = textIn(visit.query, 'environment');
   const environment = named === undefined ? undefined : visibleEnvironment(site, visit, named);
   const query = changesQuery(visit, environment, 50);

@@ -8,6 +8,7 @@ import {
   numberIn,
   type RecordFilter,
   type Reply,
+  refuseUnknown,
   type Site,
   textIn,
   timeIn,
@@ -76,14 +77,7 @@ export async function listRecords(site: Pick<Site, 'records'>, visit: Visit): Pr
 }
 
 function filterOf({ query, visitor }: Visit): RecordFilter {
-  // Ignoring a misspelt filter would return more than was asked for.
-  const unknown = [...query.keys()].find((name) => !PARAMETERS.includes(name));
-  if (unknown !== undefined)
-    throw new UiError(
-      'UI_REQUEST',
-      `there is no parameter ${JSON.stringify(unknown.slice(0, 60))}`,
-      `use ${PARAMETERS.join(', ')}`,
-    );
+  refuseUnknown(query, PARAMETERS);
   return {
     ...Object.fromEntries(TEXTS.map((name) => [name, textIn(query, name)])),
     scope: narrowed(visitor.scope, textIn(query, 'environment')),

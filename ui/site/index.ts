@@ -6,7 +6,7 @@ export type { Change, ChangeDetail, Changes, ClusterTimeline, Stage, Step } from
 export { notFound, UI_STATUS, UiError, type UiErrorCode } from './error.ts';
 export type { HealthCheck, PublishedSet, ServerLink } from './link.ts';
 export type { ApprovalState, GivenApproval, People, RoleState } from './people.ts';
-export { choiceIn, numberIn, textIn, timeIn } from './query.ts';
+export { choiceIn, numberIn, refuseUnknown, textIn, timeIn } from './query.ts';
 export type {
   Counted,
   CountFilter,

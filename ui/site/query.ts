@@ -5,6 +5,17 @@ import { UiError } from './error.ts';
 const wrong = (name: string, form: string, example: string): UiError =>
   new UiError('UI_REQUEST', `the parameter "${name}" must be ${form}`, `for example ${name}=${example}`);
 
+/** Refuses a parameter that the route does not have, such as a misspelt filter. @throws {UiError} UI_REQUEST */
+export function refuseUnknown(query: URLSearchParams, known: readonly string[]): void {
+  const unknown = [...query.keys()].find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new UiError(
+      'UI_REQUEST',
+      `there is no parameter ${JSON.stringify(unknown.slice(0, 60))}`,
+      `use ${known.join(', ')}`,
+    );
+}
+
 /** A parameter as text; undefined if it is missing or empty. @throws {UiError} UI_REQUEST if it is given twice */
 export function textIn(query: URLSearchParams, name: string): string | undefined {
   const [value, ...others] = query.getAll(name);

@@ -84,7 +84,14 @@ describe('the pages of deployments', () => {
     ];
     for (const address of missing)
       await expect(get(address, visitor)).rejects.toMatchObject({ code: 'UI_NOT_FOUND' });
-    for (const query of ['stage=done', 'limit=0', 'limit=501', 'before=yesterday', 'project=a&project=b'])
+    for (const query of [
+      'stages=applied',
+      'stage=done',
+      'limit=0',
+      'limit=501',
+      'before=yesterday',
+      'project=a&project=b',
+    ])
       await expect(get(`/v1/deployments?${query}`)).rejects.toMatchObject({ code: 'UI_REQUEST' });
   });
 
