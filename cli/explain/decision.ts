@@ -46,7 +46,8 @@ export function decisionPage({ decision, denied, rejections, titleOf }: Decision
     ...parts,
     ...proofPart(decision),
     ...(verdict === 'deny' ? mendingPart(decision) : []),
-    ...(verdict === 'deny' ? waysOf(denied, rejections) : []),
+    // Nobody can sign for a request that belongs to no environment.
+    ...(verdict === 'deny' && scope.environment !== undefined ? waysOf(denied, rejections) : []),
   ].join('\n\n');
 }
 

@@ -3,6 +3,9 @@ import { appendFileSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, realpathS
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { decisionPage } from '../../../cli/explain/decision.ts';
+import { readDecision } from '../../../engine/record/predicate.ts';
+import { statementWith } from '../../engine/record/fixture.ts';
 import { countersign } from '../world.ts';
 
 const start = process.cwd();
@@ -61,6 +64,16 @@ describe('explain ID', () => {
     expect(out).toContain('  - Let through by: waiver\n');
     expect(out).toContain('WHAT WAS WAIVED\n');
     expect(out).not.toContain('WHAT TO DO');
+  });
+
+  it('asks for the Project only if the denial has an environment', () => {
+    const asks = (environment?: string): boolean => {
+      const scope = { environment, operations: ['CREATE'] };
+      const decision = readDecision(statementWith({ verdict: 'deny', scope }));
+      const page = decisionPage({ decision, denied: undefined, rejections: [], titleOf: () => undefined });
+      return page.includes('--project FILE');
+    };
+    expect([asks('production'), asks()]).toEqual([true, false]);
   });
 
   it('of an unknown record is an error', async () => {
