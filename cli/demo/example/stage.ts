@@ -59,7 +59,8 @@ export function openStage({ folder, pipeline, gitlab, now, pass, run, catchUp }:
 
   async function check(release: Release, environment: EnvironmentName, wanted: Verdict): Promise<void> {
     pass(4);
-    if (environment === 'production') await catchUp();
+    // A poll that began before the clock moved would find a record from its future.
+    if (environment !== 'development') await catchUp();
     const { isAllowed, record } = await pipeline.check(release, environment);
     expect(release, wanted, isAllowed, `check for ${environment}`);
     if (environment === 'production') writeFileSync(recordOf(release), record);
