@@ -37,7 +37,7 @@ export function excerptOf(lines: readonly string[], marked: readonly number[]): 
       return text !== undefined && (marked.includes(number) || (text.trim() !== '' && !PARTING.test(text)));
     })
     .sort((a, b) => a - b);
-  const texts = numbers.map((number) => withoutSecret(lines[number - 1] ?? '', lines[number - 2] ?? ''));
+  const texts = numbers.map((number) => shownOf(lines[number - 1] ?? '', lines[number - 2] ?? ''));
   const indent = Math.min(...texts.map((text) => text.search(/\S|$/)));
   return numbers.map((number, index) => ({
     number,
@@ -46,21 +46,43 @@ export function excerptOf(lines: readonly string[], marked: readonly number[]): 
   }));
 }
 
+function shownOf(line: string, before: string): string {
+  const isArgument = isSecretName(FLAG.exec(before)?.[1] ?? '');
+  return withoutPasswords(
+    withoutSecret(isArgument ? line.replace(/^(\s*- )(?!["']?-).*/, `$1${HIDDEN}`) : line, before),
+  );
+}
+
 const shortened = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text);
+
+export const HIDDEN = '(hidden)';
 
 const SECRET =
   /(?:passw(?:or)?d|passphrase|secret|token|credentials?|secret_key|(?:api|access|private|encryption)[-_]?key)["']?$/i;
+/** Only in capitals, because `proxy_pass` is no secret. */
+const SHORT_SECRET = /_(?:PASS|PWD)["']?$/;
+const FLAG = /^\s*- ["']?(--?[\w.-]+)["']?\s*$/;
 const PAIR = /^(\s*(?:- )?\s*)(["']?[\w.-]+["']?)(\s*:\s+)(\S.*)$/;
 /** Values that cannot be secrets: booleans, numbers, and the start of a nested value. */
 const HARMLESS = /^(?:true|false|null|~|\d+|[[{|>&*].*)$/;
 
 /** Whether a key or variable is named like a secret, such as `DB_PASSWORD`. */
-export const isSecretName = (name: string): boolean => SECRET.test(name);
+export const isSecretName = (name: string): boolean => SECRET.test(name) || SHORT_SECRET.test(name);
 
 /** Hides the value of a key such as `password`, and the value of an environment variable with such a name. */
 export function withoutSecret(line: string, before: string): string {
   const [, start = '', key = '', colon = '', value = ''] = PAIR.exec(line) ?? [];
   const [, , , , name = ''] = PAIR.exec(before) ?? [];
-  const isSecret = SECRET.test(key) || (key === 'value' && SECRET.test(name.trim()));
-  return isSecret && !HARMLESS.test(value) ? `${start}${key}${colon}(hidden)` : line;
+  const isSecret = isSecretName(key) || (key === 'value' && isSecretName(name.trim()));
+  return isSecret && !HARMLESS.test(value) ? `${start}${key}${colon}${HIDDEN}` : line;
 }
+
+const IN_TEXT = [
+  /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
+  /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key) ?= ?\\?["']?)[^\s"'\\&;]+/gi,
+  /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key)\\?" ?: ?\\?")[^"\\]+/gi,
+];
+
+/** Hides the password of an address, and the values in `--password=…` and `"password": "…"`. */
+export const withoutPasswords = (text: string): string =>
+  IN_TEXT.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), text);

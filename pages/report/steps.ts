@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Finding } from '../../engine/index.ts';
 import { type Html, html, type Part } from '../html.ts';
 import { severityMark } from '../marks.ts';
 import { section } from '../page.ts';
@@ -42,22 +43,29 @@ export function fixSteps(
   );
   const first = alike.sort(byGain).slice(0, MOST_STEPS);
   let left = all;
+  const named = new Set<string>();
   const steps = first.map((one) => {
     left -= findingsIn(one);
-    return step(one, left, served?.placeOf ?? placeText);
+    // A place may break several rules. Each step is named after another one, so that no two steps look the same.
+    const { group } = one[0];
+    const title =
+      group.find((finding) => isBlocking(finding) && !named.has(finding.rule)) ??
+      group.find(isBlocking) ??
+      group[0];
+    named.add(title.rule);
+    return step(one, title, left, served?.placeOf ?? placeText);
   });
   return { steps, left };
 }
 
 const findingsIn = (spots: readonly Spot[]): number =>
-  spots.reduce((sum, { group }) => sum + group.length, 0);
+  spots.reduce((sum, { group }) => sum + group.filter(isBlocking).length, 0);
 
 const byGain = (a: Alike, b: Alike): number =>
   rankOf(a[0].group[0]) - rankOf(b[0].group[0]) || findingsIn(b) - findingsIn(a);
 
-function step(alike: Alike, left: number, placeOf: typeof placeText): Html {
-  const [{ id, group }, ...others] = alike;
-  const [worst] = group;
+function step(alike: Alike, worst: Finding, left: number, placeOf: typeof placeText): Html {
+  const [{ id }, ...others] = alike;
   const fix = worst.remedy === undefined ? '' : html`<p>${capitalised(worst.remedy)}</p>`;
   const more = others.length === 0 ? '' : ` and ${plural(others.length, 'place')} like it`;
   const rest =

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which values of an object a page must not show.
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
-import { isSecretName, withoutSecret } from '../report/excerpt.ts';
+import { HIDDEN, isSecretName, withoutSecret } from '../report/excerpt.ts';
+
+export { HIDDEN, withoutPasswords } from '../report/excerpt.ts';
 
 /** `all`: no value below is shown. `secret` and `metadata`: the place is a Secret or its metadata, where only known members are shown. */
 export type Hiding = 'none' | 'all' | 'secret' | 'metadata';
-
-export const HIDDEN = '(hidden)';
 
 const OPEN_IN_SECRET: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'type', 'immutable']);
 const OPEN_IN_METADATA: ReadonlySet<string> = new Set(['name', 'generateName', 'namespace', 'labels']);
@@ -33,16 +33,6 @@ export const credentialsIn = (
   findings.flatMap(({ rule, object, path }) =>
     object === id && rule.startsWith('secrets.') && path ? [path] : [],
   );
-
-const IN_TEXT = [
-  /(:\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
-  /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key) ?= ?\\?["']?)[^\s"'\\&;]+/gi,
-  /((?:passw(?:or)?d|passphrase|secret|token|(?:api|access|private)[-_]?key)\\?" ?: ?\\?")[^"\\]+/gi,
-];
-
-/** Hides the password of an address, and the values in `--password=…` and `"password": "…"`. */
-export const withoutPasswords = (text: string): string =>
-  IN_TEXT.reduce((rest, pattern) => rest.replace(pattern, `$1${HIDDEN}`), text);
 
 const SECRET_IN_JSON = /"kind"\s*:\s*"Secret"/;
 const SECRET_IN_YAML = /^[\s-]*kind:\s*["']?Secret["']?\s*$/m;

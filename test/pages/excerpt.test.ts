@@ -21,10 +21,22 @@ describe('the lines beside a finding', () => {
     ['- "db_password": hunter2', '- "db_password": (hidden)'],
     ['apiKey: "abc"', 'apiKey: (hidden)'],
     ['automountServiceAccountToken: true', 'automountServiceAccountToken: true'],
+    ['DB_PASS: abc', 'DB_PASS: (hidden)'],
+    ['proxy_pass: web', 'proxy_pass: web'],
+    ['- --token=abc', '- --token=(hidden)'],
+    ['url: postgres://shop:abc@db/shop', 'url: postgres://shop:(hidden)@db/shop'],
     ['secretName: web', 'secretName: web'],
     ['secret: {secretName: web}', 'secret: {secretName: web}'],
   ])('%s is shown as %s', (line, shown) => {
     expect(texts(line, 1)).toEqual([`1!${shown}`]);
+  });
+
+  it('hide the argument after a flag such as --password', () => {
+    expect(texts('- --password\n- abc\n- --port', 2)).toEqual([
+      '1 - --password',
+      '2!- (hidden)',
+      '3 - --port',
+    ]);
   });
 
   it('hide the value of an environment variable whose name says that it is secret', () => {
