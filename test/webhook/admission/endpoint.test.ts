@@ -164,6 +164,12 @@ describe('admission', () => {
     ]);
   });
 
+  it('names no rule after a dry run that no rule has denied', async () => {
+    const { server } = await start({ decision: { verdict: 'error', findings: [] } });
+    const { text } = await admit(server, reviewOf({ dryRun: true }));
+    expect([text.includes('"allowed":false'), text.includes('next:')]).toEqual([true, false]);
+  });
+
   it('gives the judge time, id and the exact integers of the object', async () => {
     let seen: unknown;
     const { server, changes } = await start({
