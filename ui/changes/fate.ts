@@ -3,6 +3,7 @@
 import { CHECK_AGAIN } from '../../engine/approved/record.ts';
 import { isInForce } from '../../engine/delivery/timeline.ts';
 import { isApprovalRule } from '../../engine/people/approval.ts';
+import { revocationOf as revokedBy, revokedSets } from '../../engine/people/index.ts';
 import { plural } from '../../pages/report/words.ts';
 import type { ApprovalState } from '../site/index.ts';
 import { admittedFate } from './admitted.ts';
@@ -76,6 +77,9 @@ async function releasedFate(reading: Reading, release: Check): Promise<Fate> {
   );
   if (newer !== undefined)
     return replacedFate(newer, 'A newer change was released, and this one was never seen in the cluster.');
+  const { record, set, decision } = release;
+  const revoked = revokedBy(revokedSets(reading.signed), { record, set, time: decision.time });
+  if (revoked !== undefined) return revokedFate(revoked.message, undefined);
   if (!isProtected)
     return {
       stage: 'released',

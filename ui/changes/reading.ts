@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import type { Signed } from '../../engine/people/index.ts';
 import type { ClusterTimeline, RecordIndex, Site } from '../site/index.ts';
 import type { Check, CheckRef } from './checks.ts';
 import type { Keys } from './keys.ts';
@@ -14,6 +15,8 @@ export interface Reading {
   readonly isWhole: boolean;
   readonly keys: Keys;
   readonly published: Published;
+  /** The statements that people have signed for the environment. */
+  readonly signed: readonly Signed[];
   /** The most recently active cluster comes first. */
   readonly timelines: readonly ClusterTimeline[];
   /** Milliseconds of Unix time. */

@@ -60,6 +60,9 @@ export function openSettled(): (reading: Reading) => (set: string) => Promise<Ch
     );
     if (current?.keys !== reading.keys || current.isWhole !== true || lists.includes(undefined)) kept.clear();
     const touched = new Set(lists.flatMap((records) => (records ?? []).flatMap(termsOf)));
+    // A new statement may revoke a release that is not applied yet.
+    if (current?.signed !== reading.signed)
+      for (const [set, { change }] of kept) if (change.stage === 'released') kept.delete(set);
     if (touched.size > 0)
       for (const [set, { terms }] of kept) if (terms.some((term) => touched.has(term))) kept.delete(set);
     current = reading;

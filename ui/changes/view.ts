@@ -77,6 +77,7 @@ export function openViews(site: Omit<Site, 'changes'>): Views {
       const reading: Reading = {
         ...{ site, environment, keys, now, imagesAt, isWhole, isProtected: isGuarded },
         published: (await published()).get(environment) ?? NOTHING_PUBLISHED,
+        signed: (await site.people.gathered(environment)).signed,
         timelines: isGuarded ? await slot.timelines(keys, now, isWhole) : [],
         check: (ref) => check(ref, keys),
       };

@@ -10,7 +10,7 @@ import type { Group } from '../../pages/report/places.ts';
 import { rulesPart } from '../../pages/report/rules.ts';
 import { objectName } from '../../pages/report/words.ts';
 import { linesAround } from '../../pages/yaml/index.ts';
-import type { Explained } from '../../reports/explain/findings.ts';
+import type { Explained, KeptObject } from '../../reports/explain/findings.ts';
 import { ADDRESSES } from '../site/index.ts';
 import { exceptionPart } from './people.ts';
 import { ruleCure, ruleTitle } from './rules.ts';
@@ -114,10 +114,7 @@ function servedOf(view: DecisionView, said: ReadonlyMap<Finding, Explained>): Se
       const lines = linesAround(kept?.lines ?? [], marked).map(
         ({ text, isMarked }) => html`<span${isMarked ? html` class="here"` : undefined}>${text}</span>`,
       );
-      const origin =
-        decision.phase === 'check' && kept
-          ? `The object begins at ${kept.file === '-' ? 'standard input' : kept.file}:${kept.start}. `
-          : '';
+      const origin = decision.phase === 'check' && kept ? originOf(kept) : '';
       const paths = [
         ...new Set(group.map(({ path }) => (path ? `At ${path}` : 'About the whole object'))),
       ].join('. ');
@@ -127,6 +124,14 @@ function servedOf(view: DecisionView, said: ReadonlyMap<Finding, Explained>): Se
     },
     moreOf: (group) => moreOf(group, group.map((one) => said.get(one)?.edit).find(Boolean), view),
   };
+}
+
+/** A chart or an overlay is kept under the name of its folder, and its lines count in the rendered text. */
+function originOf({ file, start }: KeptObject): string {
+  if (file === '-') return `The object begins at standard input:${start}. `;
+  return /\.(?:ya?ml|json)$/i.test(file)
+    ? `The object begins at ${file}:${start}. `
+    : `The object comes from ${file}. `;
 }
 
 function moreOf([first]: Group, edit: Explained['edit'], view: DecisionView): Part {

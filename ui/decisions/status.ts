@@ -13,7 +13,7 @@ import { APPROVAL_RULE, REJECTED_RULE } from '../../engine/people/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { plural } from '../../pages/parts/index.ts';
 import { recordedApprovals } from '../people/index.ts';
-import type { ApprovalState, Site } from '../site/index.ts';
+import { type ApprovalState, type Site, UiError } from '../site/index.ts';
 import { isCaughtUp, type Proved, provedOf, proverFor, stillReading } from './lookup.ts';
 
 /** The reason for a status other than `allow`. */
@@ -62,6 +62,12 @@ export async function statusOf(site: Site, own: Proved): Promise<Status> {
     by.proof.fault !== undefined || by.decision.phase !== 'check' || by.decision.verdict !== 'deny';
   const approvals = isRecorded ? recordedApprovals(by.decision) : await site.people.approvalsOf(by.decision);
   const reason = await reasonOf(site, by, approvals);
+  if (reason === undefined && isOpen && site.records.hasHoleAfter(by.indexed.entry))
+    throw new UiError(
+      'UI_UNAVAILABLE',
+      'a later record of the ledger cannot be read, and it may revoke this allow',
+      'check the change again, or restore the ledger; countersign records verify lists the damage',
+    );
   if (reason === undefined) return { status: 'allow', by, approvals };
   const isPending = reason.code === APPROVAL_RULE || reason.code === 'check.needed';
   return { status: isPending ? 'pending' : 'deny', reason, by, approvals };

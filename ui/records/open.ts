@@ -136,6 +136,7 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
   return {
     progress,
     catchUp,
+    hasHoleAfter: (entry) => read(holesOf).some(({ until }) => until - 1 > entry),
     list: (filter, { limit, ...window }) => {
       const found = read((from) => select(from, groupsOf(sources), filter, { ...window, limit: limit + 1 }));
       const records = found.slice(0, limit);

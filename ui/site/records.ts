@@ -113,6 +113,8 @@ export interface RecordPage {
 export interface RecordIndex {
   /** How many records of the ledger are indexed, and why the last reading failed or left records out, if it did. */
   progress(): { readonly done: number; readonly total: number; readonly trouble?: string };
+  /** Whether an entry after this one could not be read. */
+  hasHoleAfter(entry: number): boolean;
   /** Reads the records that the ledger has now; the index also does this every second. Never rejects: `progress` has the failure. */
   catchUp(): Promise<void>;
   list(

@@ -185,8 +185,10 @@ describe('an allow', () => {
 
   it('ends when a person revokes its set', async () => {
     const { id, set } = await world.add(change('revoked', { daysAgo: 0.25 }));
+    const stage = async () => (await world.site.changes.find(environment, set.digest.sha256))?.stage;
+    expect(await stage()).toBe('released');
     await sign('bob', 'set-revocation', set.digest.sha256, { environment, reason: 'wrong image', time });
-    expect(await brief(id)).toBe('deny stop record.revoked');
+    expect([await brief(id), await stage()]).toEqual(['deny stop record.revoked', 'revoked']);
   });
 
   it('ends when an approval that it counted is revoked', async () => {
@@ -234,6 +236,15 @@ describe('an allow', () => {
     const section = decisionsSection({ ...world.site, records });
     for (const address of [`/v1/decisions/${id}`, '/v1/decisions/unknown', '/ui/decisions?format=csv'])
       await expect(visit(section, address)).rejects.toMatchObject({ code: 'UI_UNAVAILABLE' });
+  });
+
+  it('is not given if a later record is damaged, because that may be its revocation', async () => {
+    const { id } = await world.add(change('damaged later'));
+    const section = decisionsSection({
+      ...world.site,
+      records: { ...world.site.records, hasHoleAfter: () => true },
+    });
+    await expect(visit(section, `/v1/decisions/${id}`)).rejects.toMatchObject({ code: 'UI_UNAVAILABLE' });
   });
 
   it('is not given while the index has stopped following the ledger', async () => {

@@ -148,6 +148,7 @@ describe('the index', () => {
       '1 record could not be read, the first at entry 1: the ledger is damaged there',
       ['three', 'one'],
     ]);
+    expect([0, 1].map(index.hasHoleAfter)).toEqual([true, false]);
     const restored = await indexOf(sources);
     expect([restored.progress(), namesIn(restored), countIn(restored)]).toEqual([
       { done: 3, total: 3 },
