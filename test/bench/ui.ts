@@ -28,7 +28,6 @@ const PAGES = [
     '/ui/exceptions',
     '/ui/decisions?verdict=deny&environment=production',
     '/ui/policies',
-    '/ui/compliance',
   ],
   ...['/v1/records', '/v1/records/7', '/v1/deployments', '/v1/approvals', '/v1/reports/summary'],
 ];
@@ -75,6 +74,22 @@ async function pages(site: Served): Promise<void> {
     ]);
   }
   say(`\n${tableText(rows)}`);
+}
+
+/** The first visit of the page Compliance starts a reading of the whole ledger. */
+async function assessment(site: Served): Promise<void> {
+  const startMs = performance.now();
+  let mostMib = 0;
+  const isDone = async () => {
+    mostMib = Math.max(mostMib, site.memoryMib());
+    return (await timed(site, '/ui/compliance')).status === 200 || undefined;
+  };
+  await waitFor('the controls are assessed', isDone, { patienceMs: PATIENCE_MS });
+  const { ms } = await timed(site, '/ui/compliance');
+  const took = ((performance.now() - startMs) / 1000).toFixed(0);
+  say(
+    `/ui/compliance: assessed after ${took} s with at most ${mostMib.toFixed(0)} MiB resident, then in ${ms.toFixed(0)} ms`,
+  );
 }
 
 /** Visitors load pages without a pause until `isDone`. Resolves with the number of loads. */
@@ -141,5 +156,5 @@ await fillLedger(folder, records);
 writeFileSync(join(folder, 'bodies.jsonl'), admissionReviews(200).join('\n'));
 await firstStart(folder);
 const site = await startSite(folder, 'second');
-for (const measure of [pages, admissions, day]) await measure(site);
+for (const measure of [pages, admissions, day, assessment]) await measure(site);
 await site.stop();

@@ -7,5 +7,5 @@
 export { imageText, objectText, requesterText } from './names.ts';
 export { openChanges } from './open.ts';
 export { STAGES, stageMark, stageText, wayPart } from './parts.ts';
-export { isRead } from './reading.ts';
+export { isRead, SMALL_LEDGER } from './reading.ts';
 export { openRecent, type Recent } from './recent.ts';

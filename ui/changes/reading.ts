@@ -26,6 +26,9 @@ export interface Reading {
   imagesAt(entry: number): Promise<readonly string[] | undefined>;
 }
 
+/** The changes of a ledger with fewer records are read so fast that a page always waits for them. */
+export const SMALL_LEDGER = 5_000;
+
 /** The index is always some records behind a busy ledger. */
 const MOST_BEHIND = 1_000;
 

@@ -20,8 +20,9 @@ import {
   tabsPart,
   timePart,
 } from '../../pages/parts/index.ts';
-import { imageText, STAGES, stageMark, stageText } from '../changes/index.ts';
+import { imageText, SMALL_LEDGER, STAGES, stageMark, stageText } from '../changes/index.ts';
 import { viewOf } from '../cluster/index.ts';
+import { within } from '../diff/index.ts';
 import { environmentsOf } from '../records/index.ts';
 import {
   ADDRESSES,
@@ -48,6 +49,7 @@ interface Listing {
 
 const MOST_RUNNING = 15;
 const MOST_REFUSED = 10;
+const PATIENCE_MS = 250;
 
 function addressOf(
   { environment, query: { project, stage }, visit }: Listing,
@@ -79,7 +81,7 @@ export async function listPage(site: Site, visit: Visit): Promise<Reply> {
       : [
           refusedSection(await site.changes.refused(environment)),
           clusterSections(view, environment, visit.visitor),
-          runningSection(await site.changes.running(environment), listing),
+          runningSection(await runningSoon(site, environment), listing),
         ];
   const [top, alarm] = [await topOf(listing), view && environment && alarmPart(view, environment)];
   const title = environment === undefined ? 'Deployments' : `Deployments in ${environment}`;
@@ -175,7 +177,23 @@ function emptyOf({ site, environment, query, next }: Listing): Part {
   );
 }
 
-function runningSection(running: readonly Change[], listing: Listing): Part {
+/** Undefined if the reading takes long, as it does after a start with a large ledger. A live page loads again when it ends. */
+async function runningSoon(site: Site, environment: string): Promise<readonly Change[] | undefined> {
+  const reading = site.changes.running(environment);
+  if (site.records.progress().total < SMALL_LEDGER) return reading;
+  const running = await within(PATIENCE_MS, reading);
+  const announce = (): void => site.updates.announce('records');
+  if (running === undefined) reading.then(announce, announce);
+  return running;
+}
+
+function runningSection(running: readonly Change[] | undefined, listing: Listing): Part {
+  if (running === undefined)
+    return section(
+      'Changes that run',
+      'One for each application.',
+      emptyPart('They are still being read. Load this page again in a moment.'),
+    );
   if (running.length === 0) return undefined;
   const appliedAt = ({ way }: Change) => way.find(({ step }) => step === 'applied')?.time;
   const images = ({ images }: Change): Part => [

@@ -33,6 +33,19 @@ describe('the pages of deployments', () => {
     expect(invited.map((words) => words.includes('You can approve it.'))).toEqual([true, false]);
   });
 
+  it('do not wait for the running changes of a large ledger, and say so', async () => {
+    const { site } = await openWorld({ records: [check('1', 1)] });
+    const section = deploymentsSection({
+      ...site,
+      records: { ...site.records, progress: () => ({ done: 9000, total: 9000 }) },
+      changes: { ...site.changes, running: () => new Promise(() => undefined) },
+    });
+    expect(wordsOf(await visit(section, '/ui/deployments/production'))).toContain(
+      'Changes that run One for each application. They are still being read.',
+    );
+    await section.close?.();
+  });
+
   it('name the rules of a denial, the denials of the webhook, and a refused bundle', async () => {
     const [denied, released] = [
       check('1', 1, { environment: 'dev', failed: ['pod.privileged'] }),

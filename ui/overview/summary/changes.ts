@@ -7,12 +7,12 @@ import type {
   NamedChange,
   WaitingChange,
 } from '../../../reports/summary/summary.ts';
+import { SMALL_LEDGER } from '../../changes/index.ts';
 import { member } from '../../records/index.ts';
 import type { Change, Site } from '../../site/index.ts';
 
-/** How long a page waits for the changes of a large ledger. Those of a smaller one are read fast enough. */
+/** How long a page waits for the changes of a large ledger. */
 const PATIENCE_MS = 30;
-const SMALL_LEDGER = 5_000;
 /** After this time, the page says how old an earlier reading is. */
 const RECENT_MS = 60_000;
 const MOST_ENVIRONMENTS = 500;
