@@ -103,7 +103,7 @@ const waitingPart = (environment: string, { waiting }: EnvironmentChanges, now: 
 
 /** The name of a change ends with its version. Versions stand at the right, so that the eye can compare environments. */
 function runningLine(environment: string, change: NamedChange): Html {
-  const [, name = change.name, version] = /^(.+) (\S+)$/s.exec(change.name) ?? [];
+  const [, name = change.name, version] = /^(.+?) (\S+(?: and \d+ more)?)$/s.exec(change.name) ?? [];
   const stage = change.stage === 'applied' ? undefined : html`<small>${change.stage}</small>`;
   return html`${changeLink(environment, { ...change, name })}<span class="ov-version">${version}</span>${stage}`;
 }
