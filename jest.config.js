@@ -1,4 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
+
+/** Tests that run many whole commands or a login provider. `npm run test:slow` runs them, and the gate always does. */
+export const SLOW = [
+  ...['cli/accepted', 'cli/audit', 'cli/files', 'cli/recorded_folder', 'cli/serve_start'],
+  ...['cli/discover/search', 'cli/init/ci', 'cli/remote/people', 'cli/remote/server'],
+  ...['engine/render/limits', 'engine/render/trace', 'policies/pages'],
+  ...['ui/access/login', 'ui/approvals/approvals', 'ui/compliance/pages'],
+].map((name) => `<rootDir>/test/${name}.test.ts`);
+
 export default {
   testEnvironment: '<rootDir>/test/jest/environment.cjs',
   testMatch: ['<rootDir>/test/**/*.test.ts'],
@@ -29,6 +38,7 @@ export default {
   ],
   testPathIgnorePatterns: [
     '/node_modules/',
+    ...SLOW,
     '<rootDir>/test/cosign/',
     '<rootDir>/test/docs/',
     '<rootDir>/test/archive/',

@@ -55,6 +55,9 @@ describe('the plan of the gate', () => {
     const one = suite('a', 'engine');
     expect(fits({ suite: one, reason: 'changed' }, 34)).toBe(true);
     expect(fits({ suite: one, reason: 'changed' }, 34.1)).toBe(false);
+    expect(
+      [24, 24.1].map((at) => fits({ suite: { ...one, ownBuildMinutes: 10 }, reason: 'changed' }, at)),
+    ).toEqual([true, false]);
     expect(fits({ suite: one, reason: 'turn' }, 30)).toBe(true);
     expect(fits({ suite: one, reason: 'turn' }, 30.1)).toBe(false);
     expect(fits({ suite: one, reason: 'all' }, 600)).toBe(true);

@@ -52,5 +52,7 @@ export function planSuites(suites: readonly Suite[], { commits, changed }: Histo
 /** Whether a suite may start now. */
 export function fits({ suite, reason }: Planned, elapsedMinutes: number): boolean {
   if (reason === 'all') return true;
-  return reason === 'changed' ? elapsedMinutes <= LAST_START : elapsedMinutes + suite.minutes <= BUDGET;
+  return reason === 'changed'
+    ? elapsedMinutes + (suite.ownBuildMinutes ?? 0) <= LAST_START
+    : elapsedMinutes + suite.minutes <= BUDGET;
 }

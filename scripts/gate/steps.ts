@@ -14,6 +14,8 @@ export interface Suite extends Step {
   readonly about: readonly string[];
   /** Minutes on two slow cores (2 GHz) without any build cache. At most 20: split a longer suite. */
   readonly minutes: number;
+  /** Minutes for building programs that no other suite has built before it. */
+  readonly ownBuildMinutes?: number;
 }
 
 const npm = (...words: string[]): readonly string[] => ['npm', 'run', ...words];
@@ -23,6 +25,7 @@ export const CORE: readonly Step[] = [
   { name: 'lint', command: npm('lint') },
   { name: 'types', command: npm('typecheck') },
   { name: 'tests', command: ['npm', 'test'] },
+  { name: 'slow tests', command: npm('test:slow') },
   { name: 'coverage of the code that decides', command: npm('test:coverage') },
   { name: 'documentation', command: npm('test:docs') },
   { name: 'demo', command: npm('demo') },
@@ -95,6 +98,7 @@ export const SUITES: readonly Suite[] = [
       ]),
     ],
     minutes: 20,
+    ownBuildMinutes: 10,
   },
   {
     name: 'cluster: workloads and logs on the pages',
