@@ -98,7 +98,7 @@ export const SUITES: readonly Suite[] = [
       ]),
     ],
     minutes: 20,
-    ownBuildMinutes: 10,
+    ownBuildMinutes: 4,
   },
   {
     name: 'cluster: workloads and logs on the pages',
