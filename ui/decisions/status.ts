@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says whether a decision lets its change through now. Deny is the start: only a verified record that nothing has taken back allows.
+// Says whether a decision lets its change through now. An allow requires a verified record that has not been revoked or rejected.
 import { restsOnRecord } from '../../engine/approved/behind.ts';
 import {
   isAnyRevoked,
@@ -142,10 +142,7 @@ async function refusalOf(site: Site, { indexed, decision }: Proved): Promise<Sta
 /** The same revocations and rejections that a protected environment obeys. */
 async function takenBackOf(site: Site, { indexed, decision }: Proved): Promise<Status['reason']> {
   const { environment } = decision.scope;
-  const revoker = site.records
-    .list({ scope: 'all', previous: indexed.digest }, { limit: MOST_LATER })
-    .records.find(({ previous }) => previous?.relation === 'revokes');
-  if (revoker !== undefined)
+  if (hasRevoker(site, indexed.digest))
     return { code: 'record.revoked', message: 'its check failed afterwards, and took the allow back' };
   if (environment === undefined) return undefined;
   const { signed, standing } = await site.people.gathered(environment);
@@ -174,6 +171,17 @@ async function takenBackOf(site: Site, { indexed, decision }: Proved): Promise<S
       message: 'a signed statement cannot be read or verified, and it may be a revocation',
     };
   return undefined;
+}
+
+/** Whether a later record revokes the record with this digest. Admissions also refer to records, so the search reads every page. */
+function hasRevoker({ records }: Site, digest: string): boolean {
+  let before: number | undefined;
+  do {
+    const page = records.list({ scope: 'all', previous: digest }, { limit: MOST_LATER, before });
+    if (page.records.some(({ previous }) => previous?.relation === 'revokes')) return true;
+    before = page.next;
+  } while (before !== undefined);
+  return false;
 }
 
 function waitingFor({ state, roles }: ApprovalState): Status['reason'] {

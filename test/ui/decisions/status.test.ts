@@ -183,6 +183,18 @@ describe('an allow', () => {
     ]);
   });
 
+  it('stays revoked when many later records refer to it', async () => {
+    const { id, statement } = await world.add(change('buried'));
+    const digest = { sha256: digestOfStatement(statement) };
+    await world.add(
+      change('buried', { with: { verdict: 'error', previous: { relation: 'revokes', digest } } }),
+    );
+    const previous = { relation: 'supersedes', digest } as const;
+    for (let count = 0; count < 21; count++)
+      await world.add(change('later', { with: { phase: 'admission', previous } }));
+    expect(await brief(id)).toBe('deny stop record.revoked');
+  });
+
   it('ends when a person revokes its set', async () => {
     const { id, set } = await world.add(change('revoked', { daysAgo: 0.25 }));
     const stage = async () => (await world.site.changes.find(environment, set.digest.sha256))?.stage;
