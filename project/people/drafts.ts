@@ -87,7 +87,7 @@ export function rejectionDraft(
 /** The role in which a second person approves each kind of statement. */
 export const SECOND_ROLES = { waiver: 'waiver', 'break-glass': 'review', 'release-lock': 'lock' } as const;
 
-/** The approval that another person's statement needs from a second person. */
+/** Drafts a second person's approval of a signed statement, such as a waiver. */
 export function secondDraft(
   target: SignedOf<'waiver'> | SignedOf<'break-glass'> | SignedOf<'release-lock'>,
   parts: Approving,

@@ -21,7 +21,7 @@ export interface EnvironmentRecords {
   readonly invalid: Cases;
 }
 
-/** What the records, the rules or one process contribute to the status. */
+/** One part of a control's status. It comes from the records, from the rules or from one process. */
 interface Conclusion {
   readonly status: ControlStatus;
   readonly reason: string;

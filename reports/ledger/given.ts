@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the keys and logs that are trusted for records: those of a named file, else those of the Project, else those of the trust
 // file beside the ledger.
-// What the Project says about a key also limits the last ones, because nobody removes keys from that file.
+// The Project's limits on a key also apply to the trust file beside the ledger, because nobody removes keys from that file.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Joins the parts of access, and answers the addresses that need no role: logging in and out.
+// Combines sessions, roles and job tokens. It also handles login and logout, which require no role.
 import { ADDRESSES, type Reply, type SiteAddress, type Sources } from '../site/index.ts';
 import { cookieOf } from './cookies.ts';
 import type { Answer, Door, Exchange } from './exchange.ts';

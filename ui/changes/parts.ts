@@ -22,7 +22,7 @@ const MARKS: Readonly<Record<Stage, Mark | undefined>> = {
 
 const isStage = (word: string): word is Stage => Object.hasOwn(MARKS, word);
 
-/** All stages, in the order of a way. */
+/** All stages, in the order in which a change passes them. */
 export const STAGES: readonly Stage[] = Object.keys(MARKS).filter(isStage);
 
 export const stageText = (stage: Stage): string => stage.replace('-', ' ');

@@ -39,7 +39,7 @@ export type Job<Answer> = {
   | (Outcome<Answer> & { readonly endedAt: Date })
 );
 
-/** What a thread tells the queue. The answer is serialised, so that its size is known. */
+/** A message from a job's thread to the queue. The answer is serialised, so that its size is known. */
 export type FromThread =
   | { readonly progress: Progress }
   | { readonly answer: Uint8Array }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the pages ask of the server that they belong to. The answers cross a thread, so they are plain values.
+// The questions that the pages can ask their server. The answers cross a thread, so they are plain values.
 import type { ApprovedSet } from '../../engine/approved/set.ts';
 import type { StatementFile } from '../../engine/people/index.ts';
 import type { SignList } from '../../reports/packs/sealed.ts';
@@ -10,7 +10,7 @@ export interface HealthCheck {
   readonly state: 'good' | 'warning' | 'failing' | 'unknown';
   /** The state in a sentence. */
   readonly text: string;
-  /** What to do; absent if nothing. */
+  /** The next step for the operator. Absent if no action is required. */
   readonly next?: string;
 }
 

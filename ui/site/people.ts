@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What people have signed, as pages need it. ui/people implements it.
+// The interface through which pages read signed statements. ui/people implements it.
 import type { Gathered, StatementFile } from '../../engine/people/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 

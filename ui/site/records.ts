@@ -81,7 +81,7 @@ export interface RecordFilter {
   readonly to?: number | undefined;
 }
 
-/** What decisions can be counted by. `day` is a date in UTC, such as `2026-12-17`; `week` is the date of a Monday. */
+/** The keys by which counts of decisions can be grouped. `day` is a date in UTC, such as `2026-12-17`; `week` is the date of a Monday. */
 export type CountKey = 'day' | 'week' | 'environment' | 'phase' | 'project' | 'group' | 'team' | 'rule';
 
 /** The decisions with one combination of keys. Counted by `rule`, the numbers are decisions in which that rule failed, warned or was waived. */

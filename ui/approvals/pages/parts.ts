@@ -32,7 +32,7 @@ export const notePart = (content: Part): Html => html`<div class="note approvals
 export const refusalPart = ({ message, hint }: UiError): Html =>
   notePart(html`<p><b>${capitalised(message)}.</b> ${capitalised(hint)}.</p>`);
 
-/** Says what could not be read. */
+/** Shows a notice for each of the first five statements or sources that could not be read or verified. */
 export const troublesPart = (troubles: readonly string[]): Part =>
   troubles
     .slice(0, 5)

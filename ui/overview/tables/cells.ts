@@ -4,7 +4,7 @@ import { type Cell, html, type Mark } from '../../../pages/parts/index.ts';
 import type { Attention, HealthState } from '../../../reports/summary/summary.ts';
 import { ADDRESSES, type DecisionsQuery } from '../../site/index.ts';
 
-/** What the links of a table keep of the request. */
+/** The parameters of the request that the links in a table pass on. */
 export interface Frame {
   readonly environment: string | undefined;
   readonly now: Date;
