@@ -40,6 +40,8 @@ export interface DeliveryVerdict {
   readonly seen?: string;
   /** Set if the stored object already is what the record approves. That is true even if the request is a dry run. */
   readonly isStored?: true;
+  /** Set if only the Project's `onCall` allows the request. The change then shows as drift, with its person. */
+  readonly isOnCall?: true;
   /** The beginning or the end of a Helm rollback, to be added to the timeline. */
   readonly event?: DeliveryEvent;
   /** Set for a denial that another replica could lift, with an event that has not arrived here yet. */

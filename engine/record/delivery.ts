@@ -7,6 +7,8 @@ import { at, listAt, textAt } from '../../base/json/fields.ts';
 export const DELIVERY_TYPES = {
   applied: 'https://countersign.dev/attestation/applied/v1',
   'delivery-event': 'https://countersign.dev/attestation/delivery-event/v1',
+  drift: 'https://countersign.dev/attestation/drift/v1',
+  comparison: 'https://countersign.dev/attestation/comparison/v1',
   'coverage-gap': 'https://countersign.dev/attestation/coverage-gap/v1',
 } as const;
 

@@ -13,15 +13,37 @@ export interface AppliedPredicate {
   readonly time: string;
   /** The record that approves the set. */
   readonly record: Sha256;
-  /** `partial`: objects are missing. `extra`: none is missing, but objects that should be gone are still there. */
-  readonly status: 'complete' | 'partial' | 'extra';
-  /** The lists below have at most 500 ids each. `unseen` objects are never sent to the webhook, or are hooks that did not run. */
-  readonly counts: { readonly [what in 'objects' | 'missing' | 'extra' | 'unseen']: number };
+  /**
+   * - `complete`: the server has read each object back from the API server, and found it as approved.
+   * - `admitted`: a server without a connection to the cluster has admitted each object. Nothing confirms that they were stored.
+   * - `partial`: objects are missing or unreadable. `extra`: none is, but objects that should be gone are still there.
+   */
+  readonly status: 'complete' | 'admitted' | 'partial' | 'extra';
+  /** When the set was found complete. A `complete` without it is from an earlier release, which read nothing back. */
+  readonly completeAt?: string;
+  /** When the workloads of the complete set were found available with the approved images. */
+  readonly readyAt?: string;
+  /** The lists below have at most 500 ids each. Statements of earlier releases lack the optional counts and lists. */
+  readonly counts: { readonly [what in 'objects' | 'missing' | 'extra' | 'unseen']: number } & {
+    readonly [what in 'unconfirmed' | 'unreadable' | 'unready']?: number;
+  };
   readonly missing: readonly string[];
   readonly extra: readonly string[];
+  /** Objects that were not read back, and do not block `complete`: admitted Secrets, hooks that are absent, and expired Jobs. */
+  readonly unconfirmed?: readonly string[];
+  /** The earlier name of `unconfirmed`. With the status `admitted`, it lists the objects that the webhook is never asked about. */
   readonly unseen: readonly string[];
+  /** The missing objects that the server cannot read. */
+  readonly unreadable?: readonly string[];
+  /** The workloads of a complete set that are not available yet. */
+  readonly unready?: readonly string[];
 }
 
 /** A short text that is the same for two statements if they say the same. It begins with the status. */
-export const appliedSummary = ({ status, counts }: Pick<AppliedPredicate, 'status' | 'counts'>): string =>
-  `${status} ${counts.missing} ${counts.extra}`;
+export const appliedSummary = ({
+  status,
+  counts,
+  completeAt,
+  readyAt,
+}: Pick<AppliedPredicate, 'status' | 'counts' | 'completeAt' | 'readyAt'>): string =>
+  [status, counts.missing, counts.extra, completeAt, readyAt].filter((part) => part !== undefined).join(' ');

@@ -2,6 +2,7 @@
 // The events from which the webhook knows which approved sets are in force. Times are RFC 3339 in UTC with milliseconds, so they compare as
 // text. Applying an event twice, or events in another order, gives the same timeline. Replicas therefore need no agreement about their
 // order.
+import type { Comparison, Drift, Override } from '../drift/predicates.ts';
 
 /** Used instead of a digest for an object that is deleted, or that should be. */
 export const GONE = '-';
@@ -38,6 +39,29 @@ export type DeliveryEvent = { readonly time: string } & (
       readonly release: string;
       readonly until: string;
     }
+  /** The webhook has allowed a request that would start this set. The set starts when such an object is read back. */
+  | {
+      readonly kind: 'admitted';
+      readonly set: string;
+      readonly record: string;
+      readonly how: Start;
+      /** When the first of these requests was allowed. */
+      readonly since: string;
+    }
+  /** These Jobs and hooks were read back with this content. They may be gone a moment later. */
+  | { readonly kind: 'stored'; readonly objects: Digests }
+  /** A declared operator or an approved hook wrote these objects. In place of a digest, each has the fingerprints of that content. */
+  | { readonly kind: 'permitted'; readonly objects: Digests }
+  /** A person changed an object without an approval. `changes` has each path with the fingerprints of its value before and after. */
+  | ({
+      readonly kind: 'overridden';
+      readonly id: string;
+      readonly changes: readonly (readonly [path: string, before: string, after: string])[];
+    } & Override)
+  /** A `drift/v1` statement was written. Without `drift`, the drift of this object has ended. */
+  | { readonly kind: 'drift'; readonly id: string; readonly drift?: Drift }
+  /** A `comparison/v1` statement was written. */
+  | { readonly kind: 'compared'; readonly comparison: Comparison }
   /** People have reinstated sets in this cluster, so it counts as enrolled. */
   | { readonly kind: 'enrolled' }
   /** An `applied/v1` statement was written. `summary` tells whether a new one would say the same. */

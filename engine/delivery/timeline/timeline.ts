@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The timeline is the webhook's memory of one protected environment: which approved sets are in force, which set decides each object, and
 // which content was last admitted. It is built from events, and the latest event for each key wins.
+import type { Drift } from '../drift/predicates.ts';
 import { type DeliveryEvent, type EventOf, GONE } from './events.ts';
 
 /** The set that decides the content of an object. `digest` is `GONE` if the object should not exist. */
@@ -26,6 +27,15 @@ export interface Timeline {
   readonly revoked: Map<string, EventOf<'revoked'>>;
   readonly helmRollbacks: Map<string, EventOf<'helm-rollback'>>;
   readonly reported: Map<string, EventOf<'reported'>>;
+  /** By the digest of the set. */
+  readonly admitted: Map<string, EventOf<'admitted'>>;
+  /** `stored`, `permitted`, `overridden` and `drift` are keyed by object id. events.ts says what they hold. */
+  readonly stored: Map<string, LastKnownContent>;
+  readonly permitted: Map<string, LastKnownContent>;
+  readonly overridden: Map<string, EventOf<'overridden'>>;
+  readonly drift: Map<string, EventOf<'drift'>>;
+  /** The latest comparison of everything. Absent if the cluster was never compared, so that drift is unknown. */
+  compared?: EventOf<'compared'>;
   /** Set once people have signed a reinstatement for this cluster, so that records count here although the Project does not list it. */
   enrolled?: EventOf<'enrolled'>;
   /** The time of the latest event. */
@@ -41,6 +51,11 @@ export const emptyTimeline = (): Timeline => ({
   revoked: new Map(),
   helmRollbacks: new Map(),
   reported: new Map(),
+  admitted: new Map(),
+  stored: new Map(),
+  permitted: new Map(),
+  overridden: new Map(),
+  drift: new Map(),
   latest: '',
 });
 
@@ -76,7 +91,21 @@ export function applyEvent(timeline: Timeline, event: DeliveryEvent): void {
         keepLatest(timeline.claims, id, { digest, set: event.set, time, approvedAt: event.approvedAt });
       break;
     case 'seen':
-      for (const [id, digest] of event.objects) keepLatest(timeline.seen, id, { digest, time });
+    case 'stored':
+    case 'permitted':
+      for (const [id, digest] of event.objects) keepLatest(timeline[event.kind], id, { digest, time });
+      break;
+    case 'admitted':
+      keepLatest(timeline.admitted, event.set, event);
+      break;
+    case 'overridden':
+      keepLatest(timeline.overridden, event.id, event);
+      break;
+    case 'drift':
+      keepLatest(timeline.drift, event.id, event);
+      break;
+    case 'compared':
+      if (time >= (timeline.compared?.time ?? '')) timeline.compared = event;
       break;
     case 'revoked':
       keepLatest(timeline.revoked, event.record, event);
@@ -101,6 +130,10 @@ export function endOfSet({ started, replaced }: Timeline, set: string): EventOf<
 /** Whether a set has started, and no other set has replaced it since. */
 export const isInForce = (timeline: Timeline, set: string): boolean =>
   timeline.started.has(set) && endOfSet(timeline, set) === undefined;
+
+/** The drift that has begun and not ended, by the ids of its objects. */
+export const openDrift = ({ drift }: Timeline): readonly Drift[] =>
+  [...drift.values()].flatMap((event) => event.drift ?? []).sort((a, b) => (a.id < b.id ? -1 : 1));
 
 /** The time for a new event. It is later than all known ones, even if the clock of another replica is ahead. */
 export const nextTime = ({ latest }: Timeline, now: Date): string =>
