@@ -5,10 +5,19 @@ import { at, textAt } from '../../../base/json/fields.ts';
 import { parseJson, parseJsonBytes } from '../../../base/json/parse.ts';
 import { environmentDigest } from '../../approvals/break_glass.ts';
 import { canonicalText } from '../../record/canonical.ts';
+import {
+  COMPARISON_TYPE,
+  type ComparisonPredicate,
+  DRIFT_TYPE,
+  type DriftPredicate,
+} from '../drift/predicates.ts';
 import { APPLIED_TYPE, type AppliedPredicate, appliedSummary } from './applied.ts';
 import type { DeliveryEvent } from './events.ts';
 
 export const EVENT_TYPE = 'https://countersign.dev/attestation/delivery-event/v1';
+
+/** The types of all statements that `readEvents` reads. */
+export const TIMELINE_TYPES = [EVENT_TYPE, APPLIED_TYPE, DRIFT_TYPE, COMPARISON_TYPE] as const;
 
 /** The environment and cluster that events belong to. */
 export type TimelineScope = Pick<AppliedPredicate, 'environment' | 'cluster'>;
@@ -55,6 +64,17 @@ const statementOf = (
 export const appliedStatement = (set: string, applied: AppliedPredicate): string =>
   statementOf(APPLIED_TYPE, { name: 'set.txt', sha256: set }, applied);
 
+const environmentSubject = (environment: string) => ({
+  name: 'environment',
+  sha256: environmentDigest(environment),
+});
+
+export const driftStatement = (drift: DriftPredicate): string =>
+  statementOf(DRIFT_TYPE, environmentSubject(drift.environment), drift);
+
+export const comparisonStatement = (comparison: ComparisonPredicate): string =>
+  statementOf(COMPARISON_TYPE, environmentSubject(comparison.environment), comparison);
+
 /**
  * Writes events as one or more statements, in their order. The subject is the set that starts, or else the environment.
  * @param snapshot makes the statements the parts of a snapshot
@@ -66,9 +86,7 @@ export function eventStatements(
 ): readonly string[] {
   const started = snapshot === undefined ? events.find((event) => event.kind === 'started') : undefined;
   const subject =
-    started === undefined
-      ? { name: 'environment', sha256: environmentDigest(about.environment) }
-      : { name: 'set.txt', sha256: started.set };
+    started === undefined ? environmentSubject(about.environment) : { name: 'set.txt', sha256: started.set };
   const batches = batchesOf(events.flatMap(split));
   return batches.map((batch, part) => {
     const predicate: Events = {
@@ -107,17 +125,30 @@ function batchesOf(events: readonly DeliveryEvent[]): readonly (readonly Deliver
 /** Whether the bytes of a statement may be about a timeline. This is much faster than parsing them. */
 export function mayBeEvents(payload: Uint8Array): boolean {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
-  return bytes.includes(EVENT_TYPE) || bytes.includes(APPLIED_TYPE);
+  return TIMELINE_TYPES.some((type) => bytes.includes(type));
 }
 
 /**
  * Reads a statement that a webhook has written. The caller must have verified that the key of a webhook signed it.
- * A report on how complete a set is (`applied/v1`) becomes one event `reported`. Undefined for other statements.
+ * A report on how complete a set is (`applied/v1`) becomes one event `reported`, and `drift/v1` and `comparison/v1` become
+ * the events `drift` and `compared`. Undefined for other statements.
  */
 export function readEvents(payload: Uint8Array): Events | undefined {
   const statement: unknown = parseJsonBytes(payload);
   const [type, predicate] = [at(statement, 'predicateType'), at(statement, 'predicate')];
   if (type === EVENT_TYPE && isEvents(predicate)) return predicate;
+  if (type === DRIFT_TYPE && isDrift(predicate)) {
+    const { environment, cluster, time, began, ended } = predicate;
+    const events: readonly DeliveryEvent[] = [
+      ...began.map((drift) => ({ kind: 'drift', id: drift.id, drift, time }) as const),
+      ...ended.map(({ id }) => ({ kind: 'drift', id, time }) as const),
+    ];
+    return { environment, cluster, time, events };
+  }
+  if (type === COMPARISON_TYPE && isComparison(predicate)) {
+    const { environment, cluster, time, ...comparison } = predicate;
+    return { environment, cluster, time, events: [{ kind: 'compared', comparison, time }] };
+  }
   const subjects = at(statement, 'subject');
   const set = Array.isArray(subjects) ? textAt(subjects[0], 'digest', 'sha256') : undefined;
   if (type !== APPLIED_TYPE || set === undefined || !isApplied(predicate)) return undefined;
@@ -133,5 +164,9 @@ export function readEvents(payload: Uint8Array): Events | undefined {
 const hasScope = (value: unknown): boolean =>
   textAt(value, 'environment') !== undefined && typeof at(value, 'cluster') === 'object';
 const isEvents = (value: unknown): value is Events => hasScope(value) && Array.isArray(at(value, 'events'));
+const isDrift = (value: unknown): value is DriftPredicate =>
+  hasScope(value) && Array.isArray(at(value, 'began')) && Array.isArray(at(value, 'ended'));
+const isComparison = (value: unknown): value is ComparisonPredicate =>
+  hasScope(value) && textAt(value, 'result') !== undefined;
 const isApplied = (value: unknown): value is AppliedPredicate =>
   hasScope(value) && at(value, 'counts') !== undefined;

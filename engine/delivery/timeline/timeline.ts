@@ -145,12 +145,20 @@ export const nextTime = ({ latest }: Timeline, now: Date): string =>
  */
 export function eventsOf(timeline: Timeline, since: string): readonly DeliveryEvent[] {
   const isKept = (set: string): boolean => (endOfSet(timeline, set)?.time ?? since) >= since;
+  // A deleted StatefulSet is remembered, because it explains the claims that it leaves behind.
   const isForgotten = (id: string): boolean =>
+    !id.startsWith('apps/StatefulSet/') &&
     [timeline.claims.get(id), timeline.seen.get(id)].every((one) => one?.digest === GONE && one.time < since);
-  const { started, confirmed, replaced, reported, revoked, helmRollbacks, enrolled } = timeline;
-  const ofSets = [...started.values(), ...confirmed.values(), ...replaced.values(), ...reported.values()];
+  const { started, confirmed, replaced, reported, admitted, revoked, helmRollbacks, drift } = timeline;
+  const ofSets = [started, confirmed, replaced, reported].flatMap((events) => [...events.values()]);
+  const isDrifted = (id: string): boolean => drift.get(id)?.drift !== undefined;
   const claims = [...timeline.claims].filter(([id]) => !isForgotten(id));
-  const seen = [...timeline.seen].filter(([id]) => !isForgotten(id));
+  const contents = (kind: 'seen' | 'stored' | 'permitted'): readonly DeliveryEvent[] => {
+    const isObsolete = (id: string, { digest, time }: LastKnownContent): boolean =>
+      isForgotten(id) || (digest === GONE && time < since && !timeline.claims.has(id));
+    const kept = [...timeline[kind]].filter(([id, content]) => !isObsolete(id, content));
+    return grouped(kept, ({ time }) => time).map(([{ time }, objects]) => ({ kind, time, objects }));
+  };
   return [
     ...ofSets.filter(({ set }) => isKept(set)),
     ...grouped(claims, ({ set, time }) => `${time} ${set}`).map(
@@ -162,12 +170,14 @@ export function eventsOf(timeline: Timeline, since: string): readonly DeliveryEv
         objects,
       }),
     ),
-    ...grouped(seen, ({ time }) => time).map(
-      ([{ time }, objects]): DeliveryEvent => ({ kind: 'seen', time, objects }),
+    ...(['seen', 'stored', 'permitted'] as const).flatMap(contents),
+    ...[...admitted.values()].filter(({ set, time }) => time >= since || isInForce(timeline, set)),
+    ...[...timeline.overridden.values(), ...drift.values()].filter(
+      ({ id, time }) => time >= since || isDrifted(id),
     ),
     ...revoked.values(),
     ...[...helmRollbacks.values()].filter(({ time }) => time >= since),
-    ...(enrolled === undefined ? [] : [enrolled]),
+    ...[timeline.enrolled, timeline.compared].filter((event) => event !== undefined),
   ];
 }
 
