@@ -293,7 +293,7 @@ export const FINDING_HELP = {
   },
   'render.unstable': {
     cause: 'The chart renders this object differently each time, so it cannot be approved.',
-    fix: 'Pass the changing value with `--set` or `--values`, or keep it in a separate Secret.',
+    fix: 'Pass the changing value with `--set` or `--values`, or keep it in a Secret.',
   },
   'schema.kind': {
     cause: 'The kind is unknown in this `apiVersion`, or its definition is missing.',
@@ -314,6 +314,15 @@ export const FINDING_HELP = {
   'schema.version': {
     cause: 'This Kubernetes version does not serve the `apiVersion`, or has deprecated it.',
     fix: 'Use the `apiVersion` in the hint, or correct `kubernetes` in the environment.',
+  },
+  'set.test-hook': {
+    cause: 'A Helm test hook has a random name, so the set leaves it out. Rules still check it.',
+    fix: 'Nothing is required. To run the test in a protected environment, give it a fixed name.',
+  },
+  'set.unpinned': {
+    cause:
+      'A checksum annotation or a `caBundle` differs in each rendering, so the set leaves its value open.',
+    fix: 'Nothing is required. To pin it, pass the password or certificate with `--set` or `--values`.',
   },
   'statement.unverified': {
     cause: 'A signed statement of the Project is unreadable or fails verification.',
@@ -356,6 +365,10 @@ export const ADMISSION_HELP = {
   'delivery.delete': {
     cause: 'No record lists this deletion, and no newer set dropped the object.',
     fix: 'Have the deletion approved, with `countersign check --delete`.',
+  },
+  'delivery.on-call': {
+    cause: 'The user is on call, but the request goes beyond the act that `onCall` allows.',
+    fix: 'Use a listed debug image or an approved workload, or break the glass: docs/guides/waivers.md.',
   },
   'delivery.sync': {
     cause: 'Argo CD is syncing a revision without a record in force.',

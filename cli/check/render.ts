@@ -135,7 +135,8 @@ export function joinSources(sources: readonly Source[]): string {
     .join('');
 }
 
-function decodeSource({ name, bytes }: Source): string {
+/** The output may be applied, so it has the rendered values instead of placeholders. */
+function decodeSource({ name, bytes: evaluated, printed: bytes = evaluated }: Source): string {
   if (isUtf8(bytes)) return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('utf8');
   throw new EngineError('INPUT_ENCODING', `${JSON.stringify(name)} is not valid UTF-8`, {
     hint: 'save its files as UTF-8',

@@ -16,6 +16,8 @@ export interface Source {
   /** The path as the user gave it, or `-`. */
   readonly name: string;
   readonly bytes: Uint8Array;
+  /** The stream as Helm printed it, if `bytes` has placeholders for random values. Both have the same lines. */
+  readonly printed?: Uint8Array;
   /** The files that produced the lines of a rendered stream, in order; absent for a file. */
   readonly origins?: readonly SourceOrigin[];
   /** The chart or overlay that a rendered stream was made from; absent for a file. */
@@ -224,6 +226,7 @@ const OWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
         'people',
         'statements',
         'waivers',
+        'onCall',
         'ui',
       ],
       ...['exemptions', 'inventory', 'deliverers', 'derived', 'recordSources', 'webhookKeys', 'clusters'],

@@ -7,6 +7,7 @@ import { type FindingObject, objectId } from '../evaluate/decide/finding.ts';
 import { type Document, refuseUnlistable } from '../manifest/index.ts';
 import { groupOf } from '../schema/table.ts';
 import { readObject } from './normal.ts';
+import { isUnnamedTest } from './unpinned.ts';
 
 const OWN_GROUP = 'countersign.dev';
 
@@ -50,7 +51,7 @@ export interface ListSetOptions {
 /**
  * Lists the objects of a change in lines `<hex>  <id>` (`-  <id>` for a delete), ordered by the bytes of the id. An object that occurs twice
  * is listed twice, so that a listing never hides one; a record refuses it (`refuseDuplicates`). Objects of the group `countersign.dev`
- * describe the set and are not listed. Neither are files such as pipelines and scan reports.
+ * describe the set and are not listed. Neither are files such as pipelines and scan reports, or test hooks with random names.
  * @throws {EngineError} INPUT_SHAPE if the name of an object could forge a line
  */
 export function listSet(
@@ -80,8 +81,10 @@ function entryOf(document: Document): SetEntry {
 }
 
 /** Whether a document has a line in the listing. */
-export const isListed = ({ id, fileType }: Document): boolean =>
-  fileType === undefined && groupOf(id?.apiVersion ?? '') !== OWN_GROUP;
+export const isListed = (document: Document): boolean =>
+  document.fileType === undefined &&
+  groupOf(document.id?.apiVersion ?? '') !== OWN_GROUP &&
+  !isUnnamedTest(document);
 
 /** The digest of an object in its listing. The digest is cached, so that `listSet` does not need the content of the object later. */
 export const listedDigest = (document: Document): string | undefined =>

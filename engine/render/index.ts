@@ -7,7 +7,8 @@
 // - `program` encodes requests to the Go program `render`, which contains Helm's engine and Kustomize's API.
 // - `thread` and `render_worker` run that program in a separate thread, with a deadline and a memory limit (`memory`).
 // - `failure/` turns messages of Helm and Kustomize into errors with a code, a location and a hint.
-// - `stable` finds objects that differ in each rendering, and `steady` the templates that cannot.
+// - `stable` finds objects that differ in each rendering, and `steady` the templates that cannot. `placeholders` marks the values that
+//   a set leaves open.
 // - `trace/` finds the line of a template or values file behind a finding.
 // - `unseen/` warns about objects that a rendering does not show.
 // - `gitops/` reads sources of Flux and Argo CD, and `after/` changes the rendered objects as Flux does.

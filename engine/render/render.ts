@@ -34,7 +34,7 @@ import {
 } from './program.ts';
 import { KUSTOMIZATIONS } from './recognise.ts';
 import { realPath, shownPath } from './root.ts';
-import { unstableFindings } from './stable.ts';
+import { settleRendering } from './stable.ts';
 import { isSteady } from './steady.ts';
 import { openRenderThread, type RenderLimits, type RenderThread } from './thread.ts';
 import { asFolder, type Kustomization, traceChart, traceFolder } from './trace/index.ts';
@@ -56,7 +56,7 @@ export interface RenderedStream {
   readonly source: Source;
   /** Warnings of Helm or Kustomize, and one for each object that templates looked up in the cluster. */
   readonly warnings: readonly string[];
-  /** Findings about objects that differ in each rendering. */
+  /** Findings about objects that differ in each rendering, in a way that no set can leave open. */
   readonly unstable: readonly Finding[];
   /** The dependencies that are missing in `charts/`, so that their objects are not in the stream. Absent if none is missing. */
   readonly lacks?: readonly string[];
@@ -395,11 +395,15 @@ async function renderAndCompare(
   };
   const response = await at(options.now, rendering.response);
   const again = rendering.isSteady ? response : await at(new Date(options.now.getTime() + LATER_MS));
-  const source = sourceOf(path, response, nameOf);
+  const { source, unstable } = settleRendering(
+    sourceOf(path, response, nameOf),
+    sourceOf(path, again, nameOf),
+    options.yaml,
+  );
   return {
     source: { ...source, trace, rendering: { path, values: rendering.values } },
     warnings: [...rendering.unseen, ...response.warnings, ...response.lookups.map(lookupWarning)],
-    unstable: unstableFindings(source, sourceOf(path, again, nameOf), options.yaml),
+    unstable,
   };
 }
 

@@ -50,6 +50,8 @@ export const OWN_RULES: readonly string[] = [
   'manifest.unread',
   'policy.inventory-missing',
   'record.revoked',
+  'set.test-hook',
+  'set.unpinned',
 ] satisfies readonly FindingCode[];
 
 /** The metadata of a rule that reports use. */

@@ -4,6 +4,7 @@
 import { type Fields, isRecord, textAt } from '../../../base/json/fields.ts';
 import { pointerOf } from '../../../base/json/pointer.ts';
 import type { Mutations } from '../../config/delivery.ts';
+import { fitsUnpinned, isUnpinned } from '../../record/unpinned.ts';
 import { groupOf } from '../../schema/table.ts';
 import type { AdmittedObject } from '../actor/request.ts';
 import { isAssigned } from './assigned.ts';
@@ -123,6 +124,7 @@ function customForm(
 /**
  * Lists the gaps to one form, drops the excused ones, and splits the rest into `differences` and `kept`. Other files excuse:
  * - `isFree`: fields that anybody may change. `isAllowed`: the allowed `mutations`.
+ * - `fitsUnpinned`: a checksum or `caBundle` that the approved object leaves open.
  * - `isAssigned`, `isByPlatform`: values that the API server, GKE or EKS Fargate sets.
  * - `isNeutral`: values that mean the same as none. `isDropped`: fields that this version of Kubernetes no longer has.
  */
@@ -144,6 +146,7 @@ function compareWith(
     (gap) =>
       !(
         (isSecret && isSecretValue(gap)) ||
+        (isUnpinned(gap.approved) && fitsUnpinned(object, gap.steps, gap.given)) ||
         isFree(gap, object) ||
         isAllowed(gap, object, mutations) ||
         isAssigned(gap, { object, isNew: old === undefined, definitions }) ||

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { EngineError, type Source } from '../../../engine/index.ts';
-import { refuseUnstable, UNSTABLE, unstableFindings } from '../../../engine/render/stable.ts';
+import { refuseUnstable, settleRendering, UNSTABLE } from '../../../engine/render/stable.ts';
 import { thrownBy } from '../../expect.ts';
 import { frame } from './place.ts';
 
@@ -13,7 +13,7 @@ const source = (...texts: readonly string[]): Source => ({
   origins: [{ line: 1, file: 'web/templates/a.yaml' }],
 });
 const namesOf = (first: Source, second: Source): readonly string[] =>
-  unstableFindings(first, second, frame.yaml).map(({ object }) => object.name);
+  settleRendering(first, second, frame.yaml).unstable.map(({ object }) => object.name);
 
 describe('objects that differ in each rendering', () => {
   it('are found by their content, not by their position', () => {
@@ -33,8 +33,8 @@ describe('objects that differ in each rendering', () => {
   });
 
   it('are reported with their template, and cannot be recorded', () => {
-    const findings = unstableFindings(source(config('a', 'x')), source(config('a', 'y')), frame.yaml);
-    const location = { file: 'web', line: 2, column: 1, source: 'web/templates/a.yaml' };
+    const findings = settleRendering(source(config('a', 'x')), source(config('a', 'y')), frame.yaml).unstable;
+    const location = { file: 'web', line: 5, column: 8, source: 'web/templates/a.yaml' };
     expect(findings).toMatchObject([
       {
         rule: UNSTABLE,
@@ -48,7 +48,7 @@ describe('objects that differ in each rendering', () => {
     expect(error).toBeInstanceOf(EngineError);
     expect(error).toMatchObject({
       code: 'RENDER_UNSTABLE',
-      message: 'ConfigMap "a" renders differently each time, so it cannot be recorded',
+      message: 'ConfigMap "a" renders differently each time at /data/a, so it cannot be recorded',
       location,
       problems: [],
     });
