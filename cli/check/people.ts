@@ -6,6 +6,8 @@ import { oneLine } from '../../base/escape/log.ts';
 import {
   activeBreakGlass,
   type ChangeOrigin,
+  namesUsers,
+  onlyForText,
   reviewsOf,
   type StatementsInForce,
   tooLongWaivers,
@@ -66,14 +68,17 @@ export async function gatherCheckStatements(options: StatementOptions): Promise<
     io.err(
       `warning: the review of break-glass ${oneLine(JSON.stringify(incident))} by ${by} is overdue since ${due}\nhint: another person reviews it with countersign approve FILE\n`,
     );
+  const needsRequester =
+    environment.approvals !== undefined || (isRecorded && namesUsers(standing.breakGlass));
+  const change = needsRequester ? { asked: await changeOrigin(options, found) } : {};
   return {
     // `withoutRecord` drops break-glass statements, because without a record nobody would see their use.
     rules: { standing: isRecorded ? standing : withoutRecord(standing) },
-    change: environment.approvals === undefined ? {} : { asked: await changeOrigin(options, found) },
+    change,
     announce: ({ decision, approvalRule }) => {
       reportTooLongWaivers(standing, decision, io);
       reportImportedApprovals(standing, approvalRule, io);
-      reportBreakGlass(standing, { decision, environment, isRecorded }, io);
+      reportBreakGlass(standing, { decision, environment, isRecorded, change }, io);
     },
   };
 }
@@ -124,16 +129,28 @@ function reportImportedApprovals(
 /** Always reports a break-glass: that it let something through, or that it would have. */
 function reportBreakGlass(
   { breakGlass }: StatementsInForce,
-  about: { readonly decision: Decision; readonly environment: Environment; readonly isRecorded: boolean },
+  about: {
+    readonly decision: Decision;
+    readonly environment: Environment;
+    readonly isRecorded: boolean;
+  } & Pick<CheckStatements, 'change'>,
   io: Io,
 ): void {
-  const { decision, environment, isRecorded } = about;
+  const { decision, environment, isRecorded, change } = about;
   const time = new Date(decision.time);
-  const broken = activeBreakGlass(breakGlass, { environment: environment.name, time });
+  const at = { environment: environment.name, time };
+  const own = activeBreakGlass(breakGlass, { ...at, change });
+  const broken = own ?? breakGlass.find(({ users, ...glass }) => activeBreakGlass([glass], at) !== undefined);
   if (broken === undefined) return;
-  const what = `break-glass ${JSON.stringify(broken.incident)} by ${broken.people.join(', ')} for ${JSON.stringify(environment.name)}, until ${broken.until}`;
+  const what = `break-glass ${JSON.stringify(broken.incident)} by ${broken.people.join(', ')} for ${JSON.stringify(environment.name)}, until ${broken.until}${onlyForText(broken)}`;
   if (!isRecorded) {
     io.err(`note: ${oneLine(what)}: it counts only for a decision that is recorded (--record)\n`);
+    return;
+  }
+  if (own === undefined) {
+    io.err(
+      `note: ${oneLine(what)}: it counts only if the key or id token of this check belongs to such a person\n`,
+    );
     return;
   }
   const count = decision.findings.filter(

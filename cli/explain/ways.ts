@@ -128,13 +128,15 @@ export function emergencyPart({ environment, found, signingOf, project }: Denied
     'break-glass',
     '--incident',
     'INCIDENT',
+    '--user',
+    'USER',
     '--reason',
     'REASON',
     '--for',
     '1h',
   ];
   return [
-    `In an emergency ${orList(names)} may let denied changes through for some hours:`,
+    `In an emergency ${orList(names)} may let the denied changes of a user through for some hours:`,
     fence([commandLine([...command, '--env', environment.name, ...signing, ...project])]),
   ];
 }

@@ -96,7 +96,7 @@ function actionsOf({ found: { project }, environment, io }: SigningContext): rea
   };
   const [waive, glass] = [
     'waive RULE --object ID --reason TEXT --ticket ID --expires 7d',
-    `break-glass --incident ID --for ${Math.min(2, breakGlass?.longestHours ?? 2)}h`,
+    `break-glass --incident ID --user NAME --for ${Math.min(2, breakGlass?.longestHours ?? 2)}h`,
   ];
   // Actions on sets that were approved earlier. They are listed only for a protected environment, and only if somebody is eligible.
   // Rollback has no `from`: any key for approval, break-glass or record (`OPERATING_USES`) may sign it.

@@ -4,7 +4,7 @@
 
 import { codeOf, messageOf } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
-import { environmentDigest, type Review, reviewsOf } from '../../engine/approvals/index.ts';
+import { environmentDigest, onlyForText, type Review, reviewsOf } from '../../engine/approvals/index.ts';
 import { isAmong } from '../../engine/config/people.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
@@ -31,10 +31,16 @@ export const breakGlass: Command = {
   details: [
     'Break-glass needs no ledger and no login, only a key that the Project already trusts. The environment states how many people must sign',
     'for the same incident (breakGlass: quorum). Each change that is let through is recorded with the basis break-glass. Changes that could\nnot be evaluated stay blocked.',
+    'With --user it holds only for these users: as the API server names them, or for a check as the Project names the person behind its key\nor id token. Without --user it holds for everybody.',
     'Another person reviews the break-glass with countersign approve FILE; countersign reviews lists what is overdue.',
   ].join('\n'),
   flags: {
     incident: { value: 'ID', help: 'id of the incident' },
+    user: {
+      value: 'NAME',
+      multiple: true,
+      help: 'a user that it holds for; kubectl auth whoami prints the name (default: everybody)',
+    },
     for: { value: 'TIME', help: 'how long it lasts: 2h, 30m, or an end time' },
     reason: { value: 'TEXT', help: 'what needs to be done' },
     ...STATEMENT_FLAGS,
@@ -58,6 +64,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     throw new UsageError(`--for is longer than ${most} hours`, 'sign again when the time is up');
   const reason = args.text('reason');
   const incident = requiredFlag(args, 'incident');
+  const named = namedUsers(args);
   const { file, signed } = await signAndWrite(
     {
       kind: 'break-glass',
@@ -65,6 +72,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       predicate: {
         environment: name,
         incident,
+        ...named,
         time: now.toISOString(),
         until,
         ...(reason === undefined ? {} : { reason }),
@@ -81,14 +89,28 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     },
   );
   io.out(
-    `${file}: ${signed.person} uses break-glass in ${shown(name)} for ${shown(incident)}, until ${until}\n`,
+    `${file}: ${signed.person} uses break-glass in ${shown(name)} for ${shown(incident)}, until ${until}${oneLine(onlyForText(named))}\n`,
   );
   const quorum = rule.quorum ?? 1;
   io.err(
-    `warning: until ${until} denied changes go through in ${shown(name)}${quorum > 1 ? `, once ${quorum} people have signed for this incident` : ''}\nhint: each change is recorded; another person must review the break-glass within ${rule.reviewWithinHours ?? 72} hours of its end\n`,
+    `warning: until ${until} denied changes go through in ${shown(name)}${oneLine(onlyForText(named))}${quorum > 1 ? `, once ${quorum} people have signed for this incident${named.users === undefined ? '' : ' and these users'}` : ''}\nhint: each change is recorded; another person must review the break-glass within ${rule.reviewWithinHours ?? 72} hours of its end\n`,
   );
+  if (named.users === undefined)
+    io.err('hint: this holds for everybody; --user NAME limits a break-glass to the people who need it\n');
   hintToPublish(file, context);
   return 0;
+}
+
+/** The field `users` of the statement, from `--user`. */
+function namedUsers(args: Args): { readonly users?: readonly string[] } {
+  const users = [...new Set(args.list('user'))].sort();
+  const inexact = users.find((user) => user === '' || user.includes('*'));
+  if (inexact !== undefined)
+    throw new UsageError(
+      `--user ${JSON.stringify(inexact)} must be the exact name of a user`,
+      'kubectl auth whoami prints your name; repeat --user for each user',
+    );
+  return users.length === 0 ? {} : { users };
 }
 
 export const reviews: Command = {
@@ -107,9 +129,9 @@ export const reviews: Command = {
     const context = signingContext(args, io);
     const all = reviewsOf((await gatherStatements(context)).signed, context.environment, io.now());
     const uses = await usesOf(all, context);
-    for (const { state, incident, by, until, due, reviewer, id } of all)
+    for (const { state, incident, by, until, due, reviewer, id, ...glass } of all)
       io.out(
-        `${state}: ${shown(incident)} by ${by}, until ${until}, ${reviewer === undefined ? `to be reviewed by ${due}` : `reviewed by ${reviewer}`}\n    sha256:${id}${uses === undefined ? '' : `, used by ${uses.get(id) ?? 0} of the records`}\n`,
+        `${state}: ${shown(incident)} by ${by}, until ${until}${oneLine(onlyForText(glass))}, ${reviewer === undefined ? `to be reviewed by ${due}` : `reviewed by ${reviewer}`}\n    sha256:${id}${uses === undefined ? '' : `, used by ${uses.get(id) ?? 0} of the records`}\n`,
       );
     io.out(`${all.filter(({ state }) => state === 'overdue').length} overdue of ${all.length}\n`);
     return all.some(({ state }) => state === 'overdue') ? 1 : 0;

@@ -31,10 +31,11 @@ export interface StatementsInForce {
   readonly unverified: readonly string[];
 }
 
-export interface StatementContext {
+export interface StatementContext extends Pick<ApprovalContext, 'policiesDigest' | 'loadedMs'> {
   readonly environment: string | undefined;
   readonly change: Change;
   readonly setDigest: string;
+  readonly set?: ApprovalContext['set'];
   readonly time: Date;
 }
 
@@ -91,7 +92,7 @@ export function prepareStatements(
       if (environment === undefined || standing.unverified.length > 0) return [...found, ...own];
       const { waivers, longestDays } = standing;
       const waived = applyWaivers([...found, ...own], waivers, { environment, time, longestDays });
-      const broken = activeBreakGlass(standing.breakGlass, { environment, time });
+      const broken = activeBreakGlass(standing.breakGlass, { environment, time, change });
       return broken === undefined ? waived : applyBreakGlass(waived, broken);
     },
     endsAt: (findings) => endOf(standing, approved?.count, findings),
@@ -127,10 +128,10 @@ function endOf(
  */
 function approvedBy(
   { approvals: duty }: StatementsInForce,
-  { environment, change, setDigest, time }: StatementContext,
+  { environment, change, ...others }: StatementContext,
 ): { readonly count: ApprovalCount; readonly findings: readonly Finding[] } | undefined {
   if (duty === undefined || environment === undefined || change.phase !== 'check') return undefined;
-  const context: ApprovalContext = { environment, setDigest, time, origin: change.asked ?? { authors: [] } };
+  const context: ApprovalContext = { ...others, environment, origin: change.asked ?? { authors: [] } };
   const count = countApprovals(duty, context);
   return { count, findings: approvalFindings(count, duty, context) };
 }

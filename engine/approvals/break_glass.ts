@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// Break-glass is the emergency override: people on call sign a statement, and denials in one environment become warnings for a few hours.
+// Break-glass is the emergency override: people on call sign a statement, and denials in one environment become warnings for a few hours. A
+// statement can name the users that it holds for.
 import { hash } from 'node:crypto';
-import type { Finding } from '../evaluate/decide/finding.ts';
+import type { Change } from '../evaluate/change.ts';
+import { denies, type Finding } from '../evaluate/decide/finding.ts';
 import { REJECTED_RULE } from './rejection.ts';
 
 /** A break-glass that enough people have signed, as plain values. */
@@ -11,6 +13,8 @@ export interface BreakGlass {
   readonly environment: string;
   readonly incident: string;
   readonly people: readonly string[];
+  /** The only users that it holds for, sorted. Absent: everybody. */
+  readonly users?: readonly string[];
   /** RFC 3339 in UTC. The break-glass is valid from `from` until just before `until`. */
   readonly from: string;
   readonly until: string;
@@ -19,19 +23,55 @@ export interface BreakGlass {
 /** The subject of a break-glass statement: SHA-256 of the environment's name as one line. */
 export const environmentDigest = (environment: string): string => hash('sha256', `${environment}\n`, 'hex');
 
-/** The break-glass that is in force in this environment at this time. If there are several, the one that ends last. */
+/**
+ * The break-glass that is in force in this environment at this time. If there are several, one for everybody comes first, and then the one
+ * that ends last. Without `change`, only one for everybody counts.
+ */
 export function activeBreakGlass(
   all: readonly BreakGlass[],
-  { environment, time }: { readonly environment: string; readonly time: Date },
+  {
+    environment,
+    time,
+    change,
+  }: { readonly environment: string; readonly time: Date; readonly change?: Requested },
 ): BreakGlass | undefined {
   const at = time.getTime();
   const [found] = all
     .filter(
       (one) => one.environment === environment && at >= Date.parse(one.from) && at < Date.parse(one.until),
     )
-    .sort((a, b) => Date.parse(b.until) - Date.parse(a.until) || (a.id < b.id ? -1 : 1));
+    .filter(({ users }) => users === undefined || isFor(users, change ?? {}))
+    .sort(
+      (a, b) =>
+        Number(namesUsers([a])) - Number(namesUsers([b])) ||
+        Date.parse(b.until) - Date.parse(a.until) ||
+        (a.id < b.id ? -1 : 1),
+    );
   return found;
 }
+
+/** The parts of a change that say who requests it. */
+type Requested = Partial<Pick<Change, 'operation' | 'requester' | 'asked' | 'delivery'>>;
+
+/**
+ * Whether a change is that of a named user: the user name from the API server at admission, or the proved person in a check. Kubernetes'
+ * controllers count too when they create an object from its stored owner, so that a fix gets its pods.
+ */
+function isFor(users: readonly string[], { operation, requester, asked, delivery }: Requested): boolean {
+  if (operation === 'CREATE' && delivery?.actor?.class === 'controller' && !delivery.findings.some(denies))
+    return true;
+  const name =
+    requester?.username ?? (asked?.requester?.trust === 'verified' ? asked.requester.id : undefined);
+  return name !== undefined && users.includes(name);
+}
+
+/** Whether any of these statements names its users. A check must then find out who requests it. */
+export const namesUsers = (all: readonly BreakGlass[] = []): boolean =>
+  all.some(({ users }) => users !== undefined);
+
+/** The users of a break-glass, to append to its description. Empty if it holds for everybody. */
+export const onlyForText = ({ users }: Pick<BreakGlass, 'users'>): string =>
+  users === undefined ? '' : `, only for ${users.map((user) => JSON.stringify(user)).join(', ')}`;
 
 /** Rules about the environment of an object. Break-glass never lifts them, because it is valid in one environment only. */
 const ENVIRONMENT_RULES = /^environment\./;

@@ -3,6 +3,7 @@
 // must approve a waiver and an unlocking, and break-glass requires the quorum of its environment.
 
 import { HOUR_MS } from '../../base/units.ts';
+import { settingsDigestOf } from '../config/binding.ts';
 import { type BreakGlassRule, isAmong, type Person, type WaiverRule } from '../config/people.ts';
 import type { Environment, Project } from '../config/project.ts';
 import type { StatementsInForce } from './apply.ts';
@@ -76,6 +77,7 @@ export function gather(files: readonly StatementFile[], options: GatherOptions):
   const index = indexStatements(signed, people);
   const locks = locksOf(index, at, notes);
   const rejections = rejectionsOf(index, environment, notes);
+  const settingsDigest = settingsDigestOf(project, environment.name);
   return {
     standing: {
       waivers: waiversOf(index, project.waivers, notes),
@@ -91,6 +93,7 @@ export function gather(files: readonly StatementFile[], options: GatherOptions):
               people,
               requester: environment.requester ?? 'verified',
               projectDigest: project.digest,
+              ...(settingsDigest === undefined ? {} : { settingsDigest }),
               given: approvalsOf(index, options),
               ...(rejections.length === 0 ? {} : { rejections }),
             },
@@ -189,9 +192,17 @@ function approvalsOf(index: StatementIndex, options: GatherOptions): readonly Ap
       role: predicate.role,
       digest: subject[0]?.digest.sha256 ?? '',
       projectDigest: predicate.projectDigest.sha256,
+      ...(predicate.settingsDigest &&
+        predicate.policiesDigest && {
+          binding: {
+            settingsDigest: predicate.settingsDigest.sha256,
+            policiesDigest: predicate.policiesDigest.sha256,
+          },
+        }),
       time: predicate.time,
       expires: predicate.expires,
       how: one.how,
+      ...(predicate.outline && { outline: predicate.outline }),
       ...(predicate.imported === undefined
         ? {}
         : { imported: importedOf(predicate.imported, predicate, options) }),
@@ -238,8 +249,8 @@ function importedOf(
 }
 
 /**
- * The periods of break-glass. A period begins when a quorum has signed for the same incident, and lasts while a quorum of signatures is
- * valid.
+ * The periods of break-glass. A period begins when a quorum has signed for the same incident and the same users, and lasts while a quorum
+ * of signatures is valid.
  */
 function breakGlassOf(
   index: StatementIndex,
@@ -255,9 +266,11 @@ function breakGlassOf(
   return valid.flatMap((last): BreakGlass[] => {
     const { incident, time } = last.statement.predicate;
     const from = Date.parse(time);
+    const users = last.statement.predicate.users?.toSorted();
     const together = valid.filter(
       ({ statement: { predicate } }) =>
         predicate.incident === incident &&
+        JSON.stringify(predicate.users?.toSorted()) === JSON.stringify(users) &&
         Date.parse(predicate.time) <= from &&
         Date.parse(predicate.until) > from,
     );
@@ -269,7 +282,15 @@ function breakGlassOf(
     if (until === undefined) return [];
     const people = [...untils.keys()].sort();
     return [
-      { id: last.id, environment: name, incident, people, from: time, until: new Date(until).toISOString() },
+      {
+        id: last.id,
+        environment: name,
+        incident,
+        people,
+        ...(users && { users }),
+        from: time,
+        until: new Date(until).toISOString(),
+      },
     ];
   });
 }

@@ -26,7 +26,7 @@ export {
   exclusionsOf,
   isApprovalRule,
 } from './approval.ts';
-export { activeBreakGlass, environmentDigest } from './break_glass.ts';
+export { activeBreakGlass, environmentDigest, namesUsers, onlyForText } from './break_glass.ts';
 export { type GatheredStatements, gather } from './gather.ts';
 export { authorsOf, forgeChangeId, type ImportOrigin } from './imported.ts';
 export { imageName, type LockEntry, lockFindings, type ReleaseLock } from './lock.ts';

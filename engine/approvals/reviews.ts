@@ -11,6 +11,8 @@ export interface Review {
   readonly id: string;
   readonly incident: string;
   readonly by: string;
+  /** The only users that the break-glass held for. Absent: everybody. */
+  readonly users?: readonly string[];
   /** When the break-glass began. All times here are RFC 3339 in UTC. */
   readonly from: string;
   readonly until: string;
@@ -37,7 +39,7 @@ export function reviewsOf(
     one.kind === 'approval' && one.statement.predicate.role === 'review' && !isRevoked(one) ? [one] : [],
   );
   return glasses.map(({ id, person, statement: { predicate } }): Review => {
-    const { incident, time: from, until } = predicate;
+    const { incident, time: from, until, users } = predicate;
     const breakers = glasses
       .filter((one) => one.statement.predicate.incident === incident)
       .map((one) => one.person);
@@ -46,7 +48,7 @@ export function reviewsOf(
     );
     const within = breakGlass?.reviewWithinHours ?? DEFAULT_WITHIN_HOURS;
     const due = new Date(Date.parse(until) + within * HOUR_MS).toISOString();
-    const about = { id, incident, by: person, from, until, due };
+    const about = { id, incident, by: person, ...(users && { users }), from, until, due };
     if (review !== undefined) return { ...about, state: 'reviewed', reviewer: review.person };
     return { ...about, state: now.getTime() >= Date.parse(due) ? 'overdue' : 'open' };
   });

@@ -19,6 +19,7 @@ import type { JsonValue } from '../manifest/index.ts';
 import { canonicalText } from '../record/canonical.ts';
 import type { ImportOrigin } from './imported.ts';
 import type { LockEntry } from './lock.ts';
+import type { ApprovedOutline } from './outline.ts';
 
 /** Each kind has its own predicate type and published schema (docs/schemas). */
 export type StatementKind = keyof Predicates;
@@ -31,11 +32,16 @@ export interface Predicates {
     readonly environment: string;
     readonly role: string;
     readonly projectDigest: Digest;
+    /** With these two, the approval of a set binds its environment's settings and policies instead of `projectDigest`. */
+    readonly settingsDigest?: Digest;
+    readonly policiesDigest?: Digest;
     readonly time: string;
     readonly expires: string;
     readonly comment?: string;
     /** The origin of an approval that was given in a forge instead of being signed by the person. */
     readonly imported?: ImportOrigin;
+    /** Only for a set of version 2. */
+    readonly outline?: ApprovedOutline;
   };
   readonly rejection: {
     readonly environment: string;
@@ -61,6 +67,8 @@ export interface Predicates {
   readonly 'break-glass': {
     readonly environment: string;
     readonly incident: string;
+    /** The only users that it holds for. Absent: everybody. */
+    readonly users?: readonly string[];
     readonly reason?: string;
     readonly time: string;
     readonly until: string;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Narrows a compliance assessment to the environment and project that a visitor has chosen, and counts the statuses of its controls. A
 // "cell" holds the statuses of one environment, and a "slice" holds the cells of one project or of all.
+
 import { textAt } from '../../base/json/fields.ts';
+import { onlyForText } from '../../engine/approvals/index.ts';
 import type { ControlStatus } from '../../reports/html/controls/assessment.ts';
 import { notFound, type People } from '../site/index.ts';
 import type { Filter } from './addresses.ts';
@@ -81,7 +83,8 @@ export async function withReasons(
     .flatMap((one) => {
       const incident = textAt(one, 'statement', 'predicate', 'incident');
       const reason = textAt(one, 'statement', 'predicate', 'reason') || (incident && `Incident ${incident}`);
-      return reason ? [[one.id, reason] as const] : [];
+      const users = one.kind === 'break-glass' ? onlyForText(one.statement.predicate) : '';
+      return reason ? [[one.id, `${reason}${users}`] as const] : [];
     });
   return { ...view, reasons: new Map(reasons) };
 }

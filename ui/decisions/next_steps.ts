@@ -145,6 +145,6 @@ function exceptionsPart(view: DecisionView): Part {
   return html`<p class="note">${waivers.length === 0 ? undefined : html`If a failure has to stay for now, ask for a waiver beside the finding. It needs the approval of ${anyOf(waivers, MOST_NAMES)}. `}${
     glass.length === 0
       ? undefined
-      : html`In an emergency, ${anyOf(glass, MOST_NAMES)} can use <code>countersign break-glass</code>.`
+      : html`In an emergency, ${anyOf(glass, MOST_NAMES)} can use <code>countersign break-glass --user NAME</code>.`
   }</p>`;
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of a decision's page about people: who can approve the change, and who signed for its waivers or break-glass.
+import { onlyForText } from '../../engine/approvals/index.ts';
 import {
   type Html,
   html,
@@ -67,7 +68,7 @@ export function exceptionPart(id: string, { gathered, decision }: DecisionView):
   const signed = gathered?.signed.find((one) => one.id === id);
   if (signed?.kind === 'break-glass') {
     const { incident, reason, until } = signed.statement.predicate;
-    return html`<p>Break-glass by ${signed.person} for the incident ${incident}, until ${timePart(until)}${reason === undefined ? '.' : `: “${reason}”`}</p>`;
+    return html`<p>Break-glass by ${signed.person} for the incident ${incident}${onlyForText(signed.statement.predicate)}, until ${timePart(until)}${reason === undefined ? '.' : `: “${reason}”`}</p>`;
   }
   if (signed?.kind !== 'waiver')
     return html`<p>Signed for in <code>sha256:${id}</code>. This server has no valid copy of that statement.</p>`;

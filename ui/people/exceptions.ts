@@ -2,7 +2,7 @@
 // Lists the exceptions that are open now, for the overview of the web UI: waivers, exemptions of the Project, and break-glass. A waiver and
 // its renewals count as one exception.
 
-import type { GatheredStatements, Waiver } from '../../engine/approvals/index.ts';
+import { type GatheredStatements, onlyForText, type Waiver } from '../../engine/approvals/index.ts';
 import { type Exemption, endOfExemption } from '../../engine/config/exemptions.ts';
 import { ADDRESSES, type Scope, type Site, sees } from '../site/index.ts';
 
@@ -97,25 +97,37 @@ function waiversIn({ standing }: GatheredStatements, nowMs: number): readonly Ex
   });
 }
 
-/** One exception for each incident with an open break-glass, from its first start to its last end. It lifts every rule (`rules: []`). */
+/**
+ * One exception for each incident and list of users with an open break-glass, from its first start to its last end. It lifts every rule
+ * (`rules: []`).
+ */
 function breakGlassIn({ standing, signed }: GatheredStatements, nowMs: number): readonly Exception[] {
   const begun = standing.breakGlass.filter(({ from }) => Date.parse(from) <= nowMs);
-  return [...Map.groupBy(begun, ({ incident }) => incident).values()].flatMap((alike) => {
-    const [first] = alike.toSorted((a, b) => Date.parse(a.from) - Date.parse(b.from));
-    const [last] = alike.toSorted((a, b) => Date.parse(b.until) - Date.parse(a.until));
-    if (first === undefined || last === undefined || Date.parse(last.until) <= nowMs) return [];
-    const { id, environment, incident, until, people } = last;
-    const stated = signed.find((one) => one.id === id);
-    return {
-      ...{ kind: 'break-glass' as const, id, environments: [environment], rules: [], covers: 'every object' },
-      reason: (stated?.kind === 'break-glass' && stated.statement.predicate.reason) || `incident ${incident}`,
-      ticket: incident,
-      since: first.from,
-      until,
-      renewals: new Set(alike.map((one) => one.until)).size - 1,
-      signers: people,
-    };
-  });
+  return [...Map.groupBy(begun, ({ incident, users }) => JSON.stringify([incident, users])).values()].flatMap(
+    (alike) => {
+      const [first] = alike.toSorted((a, b) => Date.parse(a.from) - Date.parse(b.from));
+      const [last] = alike.toSorted((a, b) => Date.parse(b.until) - Date.parse(a.until));
+      if (first === undefined || last === undefined || Date.parse(last.until) <= nowMs) return [];
+      const { id, environment, incident, until, people } = last;
+      const stated = signed.find((one) => one.id === id);
+      return {
+        ...{
+          kind: 'break-glass' as const,
+          id,
+          environments: [environment],
+          rules: [],
+          covers: `every object${onlyForText(last)}`,
+        },
+        reason:
+          (stated?.kind === 'break-glass' && stated.statement.predicate.reason) || `incident ${incident}`,
+        ticket: incident,
+        since: first.from,
+        until,
+        renewals: new Set(alike.map((one) => one.until)).size - 1,
+        signers: people,
+      };
+    },
+  );
 }
 
 function exemptionOf(exemption: Exemption, names: readonly string[]): Exception {

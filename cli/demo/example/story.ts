@@ -76,7 +76,18 @@ async function incident(stage: Stage): Promise<void> {
   const fix: Release = { ...SEARCH, variables: { POOL_SIZE: '50' } };
   const glass = stage.statement('break-glass-inc-88');
   await stage.apply(fix, 'production', 'denied', { user: 'frank' });
-  await stage.sign('frank', 'break-glass', '--incident', 'INC-88', '--for', '1h', '--out', glass);
+  await stage.sign(
+    'frank',
+    'break-glass',
+    '--incident',
+    'INC-88',
+    '--user',
+    'frank',
+    '--for',
+    '1h',
+    '--out',
+    glass,
+  );
   await stage.apply(fix, 'production', 'allowed', { user: 'frank' });
   await stage.sign('carol', 'approve', glass);
 }

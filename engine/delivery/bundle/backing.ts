@@ -6,6 +6,7 @@ import {
   type AnySignedStatement,
   type GatheredStatements,
   gather,
+  onlyForText,
   type StatementFile,
 } from '../../approvals/index.ts';
 import type { Environment, Project } from '../../config/project.ts';
@@ -31,6 +32,8 @@ export interface BackingContext {
 export interface ApprovalEffect {
   /** The people whose approvals count. */
   readonly approvers: readonly string[];
+  /** Whether one of the counted approvals binds the whole Project. */
+  readonly bindsProject: boolean;
   /** The earliest end of the statements that the record names, as Unix time in milliseconds. Infinity if it names none. */
   readonly endsAt: number;
   readonly startRefusal: Refusal | undefined;
@@ -42,12 +45,16 @@ const APPROVE_AGAIN = 'have the change approved with countersign approve, then c
 /**
  * Decides whether people's statements still support a record (`decided`). `gather` verifies them as of the record's time: first all of them
  * (`signed`), then without those revoked since (`standing`). A fault that follows a revocation revokes the record. Other faults only keep
- * its set from starting: too few approvals, an unproved requester, an ended break-glass or an ended key.
+ * its set from starting: too few approvals, an unproved requester, an ended or named break-glass, or an ended key.
  */
 export function backingOf(decided: DecisionPredicate, context: BackingContext): ApprovalEffect {
   const { behind, known, now } = context;
-  // Approvals are bound to the Project of their record. Whether that Project still counts is a separate check.
-  const project = { ...context.project, digest: decided.projectDigest?.sha256 ?? '' };
+  // Approvals are bound to the Project or the settings of their record. Whether those still count is a separate check.
+  const project = {
+    ...context.project,
+    digest: decided.projectDigest?.sha256 ?? '',
+    settingsDigests: { [context.environment.name]: decided.settingsDigest?.sha256 ?? '' },
+  };
   const read = (files: readonly StatementFile[], at: Date): GatheredStatements =>
     gather(files, { ...context, project, at });
   const time = new Date(decided.time);
@@ -65,10 +72,14 @@ export function backingOf(decided: DecisionPredicate, context: BackingContext): 
     fault ??
     requesterFault(decided, context.environment) ??
     overFault(ids, standing, now) ??
+    namedFault(decided, standing) ??
     (hasEndedKeys(context.trust, now) ? faultOf(decided, read(left, now), revoked) : undefined);
   return {
     approvers: (decided.approvalRule?.got ?? []).flatMap(({ digest, person }) =>
       standing.signed.some((one) => one.id === digest.sha256 && one.person === person) ? [person] : [],
+    ),
+    bindsProject: (standing.standing.approvals?.given ?? []).some(
+      ({ id, binding }) => ids.has(id) && binding === undefined,
     ),
     endsAt: endOf(ids, standing),
     startRefusal: message === undefined || isRevoked ? undefined : { message, remedy: APPROVE_AGAIN },
@@ -123,6 +134,18 @@ function overFault(
 ): string | undefined {
   const over = standing.breakGlass.find(({ id, until }) => ids.has(id) && now.getTime() >= Date.parse(until));
   return over && `it rests on break-glass ${JSON.stringify(over.incident)}, which ended at ${over.until}`;
+}
+
+/**
+ * Names a break-glass for some users that the record rests on. Anybody may apply a set in force, so such a record would open the
+ * environment for everybody. The named users need no record.
+ */
+function namedFault(decided: DecisionPredicate, { standing }: GatheredStatements): string | undefined {
+  const ids = restsOnRecord(decided);
+  const named = standing.breakGlass.find(
+    ({ id, users }) => users !== undefined && (ids.has(id) || mayOmitExceptions(decided)),
+  );
+  return named && `it rests on break-glass ${JSON.stringify(named.incident)}${onlyForText(named)}`;
 }
 
 function endOf(

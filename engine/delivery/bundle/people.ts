@@ -8,6 +8,7 @@ import {
   EXCLUSION_PHRASES,
   exclusionsOf,
   type GatheredStatements,
+  onlyForText,
   rejectedText,
   rejectionsOfSet,
   type StatementsInForce,
@@ -81,6 +82,7 @@ function approvalChecks(
     environment: scope.environment ?? '',
     setDigest: set.digest.sha256,
     time: new Date(time),
+    policiesDigest: decided.policiesDigest?.sha256,
     origin: { ...(requester && { requester }), authors },
   });
   const results = got.map(({ digest, person, role, how }, index) => {
@@ -165,24 +167,43 @@ function waiverChecks(decided: DecisionPredicate, { standing, notes }: GatheredS
   ];
 }
 
+/** Whether a record is that of a named user, or of a controller that created an object for its owner. A check must prove its requester. */
+function isAmongUsers(
+  { phase, requester, actor }: DecisionPredicate,
+  users: readonly string[] | undefined,
+): boolean {
+  if (users === undefined || actor?.type === 'controller' || actor?.type === 'node') return true;
+  return (
+    requester !== undefined &&
+    users.includes(requester.id) &&
+    (phase === 'admission' || requester.trust === 'verified')
+  );
+}
+
 /** An object by its id. The version of its API group does not matter. */
 function objectOf(id: string): { apiVersion: string; kind: string; namespace: string; name: string } {
   const [group = '', kind = '', namespace = '', name = ''] = id.split('/');
   return { apiVersion: group === '' ? 'v1' : `${group}/v1`, kind, namespace, name };
 }
 
-/** One result for each break-glass that the record names: it must have been active when the record was made. */
+/** One result for each break-glass that the record names: it must have been active when the record was made, and hold for its requester. */
 function breakGlassChecks(decided: DecisionPredicate, { breakGlass }: StatementsInForce): readonly Check[] {
   const ids = new Set(exceptionsOf(decided, 'warn').map(({ waiver }) => waiver));
   const time = Date.parse(decided.time);
   return [...ids].map((id) => {
     const glass = breakGlass.find((one) => one.id === id);
     const holds = glass !== undefined && time >= Date.parse(glass.from) && time < Date.parse(glass.until);
+    if (holds && !isAmongUsers(decided, glass.users))
+      return {
+        name: 'break-glass',
+        holds: false,
+        detail: `${JSON.stringify(glass.incident)}${onlyForText(glass)}, does not cover the requester`,
+      };
     return {
       name: 'break-glass',
       holds,
       detail: holds
-        ? `${JSON.stringify(glass.incident)} by ${glass.people.join(', ')}, until ${glass.until}`
+        ? `${JSON.stringify(glass.incident)} by ${glass.people.join(', ')}, until ${glass.until}${onlyForText(glass)}`
         : `there is no valid break-glass sha256:${id}`,
     };
   });

@@ -28,7 +28,7 @@ describe('a break-glass', () => {
       'alice uses break-glass in "production" for "INC-9", until 2026-11-24T14:00:00.000Z\n',
     );
     expect(broken.err).toBe(
-      'warning: until 2026-11-24T14:00:00.000Z denied changes go through in "production"\nhint: each change is recorded; another person must review the break-glass within 72 hours of its end\n',
+      'warning: until 2026-11-24T14:00:00.000Z denied changes go through in "production"\nhint: each change is recorded; another person must review the break-glass within 72 hours of its end\nhint: this holds for everybody; --user NAME limits a break-glass to the people who need it\n',
     );
 
     const unrecorded = await checked(here, undefined, [], '12:30:00');
@@ -81,6 +81,19 @@ describe('a break-glass', () => {
     expect((await here.as('carol', ['approve', file, '--env', 'production'], '15:00:00')).exit).toBe(0);
     const done = await here.run(['reviews', '--env', 'production'], '15:00:00');
     expect(done.out).toContain('reviewed by carol\n');
+  });
+
+  it('holds only for the person whom it names, if a key proves that person', async () => {
+    const here = shop('breakGlass: {from: [alice]}');
+    here.put('deploy/web.yaml', objectOf('web', true));
+    expect((await here.as('alice', [...INCIDENT, '--user', 'oidc:*'])).exit).toBe(2);
+    expect((await here.as('alice', [...INCIDENT, '--user', 'bob'])).out).toContain(', only for "bob"\n');
+    const other = await checked(here, 'ci', [], '12:30:00');
+    expect([other.exit, (await checked(here, 'bob', [], '12:30:00')).exit]).toEqual([1, 0]);
+    expect(other.err).toContain(
+      'only for "bob": it counts only if the key or id token of this check belongs to such a person\n',
+    );
+    expect((await here.run(['reviews', '--env', 'production'], '13:00:00')).out).toContain('only for "bob"');
   });
 
   it('stays overdue until it is reviewed', async () => {

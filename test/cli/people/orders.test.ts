@@ -117,7 +117,7 @@ approve a waiver that somebody else requested: 1 of carol (key)
     countersign waive RULE --object ID --reason TEXT --ticket ID --expires 7d --env production --key FILE
     countersign approve WAIVER --env production --key FILE
 break the glass: 1 of alice (key)
-    countersign break-glass --incident ID --for 2h --env production --key FILE
+    countersign break-glass --incident ID --user NAME --for 2h --env production --key FILE
 roll back to an earlier change, or revoke a change: 1 of alice (key), carol (key)
     no valid key or login for this: bob
     countersign rollback BUNDLE --env production --key FILE

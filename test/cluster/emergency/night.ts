@@ -45,6 +45,11 @@ export async function atNight(stage: Stage): Promise<void> {
       );
     },
   );
+  await tally.check('the break-glass of the manual holds for nobody else', async () => {
+    const fix =
+      'kubectl set env deployment/web --namespace shop POOL_SIZE=60 --as eve --as-group system:masters';
+    await expectRun(terminal, fix, 1, ['delivery.content']);
+  });
   await tally.check(
     'after the break-glass has ended, further changes are denied and the pods of the fix heal',
     async () => {

@@ -7,6 +7,7 @@ import {
 } from '../../../engine/approvals/break_glass.ts';
 import { reviewsOf } from '../../../engine/approvals/reviews.ts';
 import type { Predicates } from '../../../engine/approvals/statement.ts';
+import type { Change } from '../../../engine/evaluate/change.ts';
 import { openEvaluator } from '../../../engine/evaluate/index.ts';
 import { changeOf, FACTS, limitPassed, policyOf, ruleAt } from '../evaluator.ts';
 import { approved, gathered, NOW, PRODUCTION, signed } from './signing.ts';
@@ -101,6 +102,13 @@ describe('a break-glass', () => {
     expect(await glass(broken('carol'), broken('carol-token', later))).toEqual([]);
     expect(await glass(broken('alice'), broken('bob', { ...later, incident: 'INC-10' }))).toEqual([]);
     expect(await glass(broken('alice', { until: '2026-11-24T11:29:00Z' }), broken('bob', later))).toEqual([]);
+    expect(await glass(broken('alice', { users: ['ann'] }), broken('bob', later))).toEqual([]);
+    expect(
+      await glass(
+        broken('alice', { users: ['ann', 'ben'] }),
+        broken('bob', { ...later, users: ['ben', 'ann'] }),
+      ),
+    ).toMatchObject([{ users: ['ann', 'ben'] }]);
     expect(await glass(broken('alice'), broken('bob', later))).toMatchObject([
       { people: ['alice', 'bob'], from: '2026-11-24T11:30:00Z', until: '2026-11-24T12:30:00.000Z' },
     ]);
@@ -153,6 +161,35 @@ describe('an evaluation during a break-glass', () => {
       results: ['warn'],
     });
     expect(findings[0]?.waiver).toMatch(/^[0-9a-f]{64}$/);
+  });
+
+  it('allows only the named users, and the controllers that make their pods', async () => {
+    const standing = gathered([await broken('alice', { users: ['ann'] })]).standing;
+    const evaluator = openEvaluator({ ...(await bench()), standing });
+    const verdictOf = (more: Partial<Change>): string =>
+      evaluator.review({ ...change, ...more }, FACTS).decision.verdict;
+    const by = (username: string) =>
+      ({ phase: 'admission', requester: { username, uid: 'u', isAuthenticated: false } }) as const;
+    const checkedBy = (id: string, trust: 'verified' | 'asserted') =>
+      verdictOf({ phase: 'check', asked: { requester: { id, trust, how: 'key' }, authors: [] } });
+    const derived = (kind: 'controller' | 'operator', result: 'skip' | 'fail') =>
+      verdictOf({
+        ...by('maker'),
+        operation: 'CREATE',
+        delivery: {
+          findings: [{ rule: 'delivery.derived', result, message: '', severity: 'low', controls: [] }],
+          actor: { class: kind, id: 'maker', trust: 'asserted' },
+        },
+      });
+    expect({
+      admitted: [verdictOf(by('ann')), verdictOf(by('alice')), verdictOf({ phase: 'audit' })],
+      checked: [checkedBy('ann', 'verified'), checkedBy('ann', 'asserted'), checkedBy('ben', 'verified')],
+      derived: [derived('controller', 'skip'), derived('controller', 'fail'), derived('operator', 'skip')],
+    }).toEqual({
+      admitted: ['allow', 'deny', 'deny'],
+      checked: ['allow', 'deny', 'deny'],
+      derived: ['allow', 'deny', 'deny'],
+    });
   });
 
   it('still denies objects of another environment', async () => {

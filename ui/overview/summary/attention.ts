@@ -128,8 +128,8 @@ function ofExceptions(
     ...exceptions
       .filter(({ kind }) => kind === 'break-glass')
       .map(
-        ({ environments, until, ticket }) =>
-          `Break-glass for ${ticket} is open in ${environments.join(', ')}, and ends in ${durationText(Date.parse(until) - now.getTime())}.`,
+        ({ environments, until, ticket, covers }) =>
+          `Break-glass for ${ticket} is open in ${environments.join(', ')}${covers.replace('every object', '')}, and ends in ${durationText(Date.parse(until) - now.getTime())}.`,
       ),
     ...(ending === 0 ? [] : [`${counted(ending, 'exception ends', 'exceptions end')} within 7 days.`]),
   ];

@@ -2,9 +2,11 @@
 // Evaluates one set of manifests that a CI job has sent to `POST /v1/check`, by the server's own rules. It runs in a worker thread, and
 // returns the Decision and a statement that the main thread then signs and records.
 import { type ImageDigest, type ImageProverOptions, openImageProver } from '../../../attest/image/index.ts';
+import { namesUsers } from '../../../engine/approvals/index.ts';
 import { attestedImages, readClaims } from '../../../engine/attestations/attested.ts';
 import type { CustomKind } from '../../../engine/config/project.ts';
 import { restsOnDecision } from '../../../engine/delivery/bundle/behind.ts';
+import { type HeldSet, removalsOf } from '../../../engine/delivery/timeline/removals.ts';
 import { recordFor } from '../../../engine/evaluate/conclude.ts';
 import { isWeaker } from '../../../engine/evaluate/decide/fail_on.ts';
 import { nameOnly } from '../../../engine/evaluate/deletes.ts';
@@ -12,10 +14,12 @@ import { type EnvironmentRules, openEvaluator } from '../../../engine/evaluate/i
 import { withChangeMetadata } from '../../../engine/evaluate/metadata.ts';
 import type { PackedRules } from '../../../engine/evaluate/packed.ts';
 import { codesOf } from '../../../engine/evaluate/rules.ts';
+import { type SetVersionOptions, withSetVersion } from '../../../engine/evaluate/set_version.ts';
 import type { Change, Decision, Evaluation } from '../../../engine/index.ts';
 import { type Document, type JsonObject, readDocuments } from '../../../engine/manifest/index.ts';
 import type { Claims } from '../../../engine/policy/input.ts';
 import { inNamespace, refuseUnrecordable, scopesOf } from '../../../engine/record/listable.ts';
+import type { SetHeading } from '../../../engine/record/listing.ts';
 import { listSet } from '../../../engine/record/set.ts';
 import { type EngineIdentity, refuseTooManyRules } from '../../../engine/record/statement.ts';
 import { isDefinition, KUBERNETES_MINOR, openSchema, readCustomKinds } from '../../../engine/schema/index.ts';
@@ -36,6 +40,8 @@ export interface EnvironmentCheckSettings {
   readonly attestations?: { readonly parts: ImageProverOptions; readonly registries: readonly string[] };
   /** Whether people must approve a change. The requester then matters. */
   readonly requiresApprovals: boolean;
+  /** Set if the environment refuses sets of version 1 (`implicitDeletes: deny`). */
+  readonly requiresVersion2?: true;
   /** Set if a change bundle is stored beside the ledger for each allow. */
   readonly storesChangeBundles?: true;
   /** Digest of the trust settings that tokens and attestations are verified against. */
@@ -49,7 +55,8 @@ export interface CheckPolicies {
 }
 
 /**
- * The facts of a check that do not come from its body. The server itself has verified all of them but `unsent`, which the caller states.
+ * The facts of a check that do not come from its body. The server itself has verified all of them but `unsent` and `acceptsVersion2`,
+ * which the caller states.
  */
 export interface CheckFacts {
   readonly environment: string;
@@ -62,6 +69,10 @@ export interface CheckFacts {
   readonly requester?: RequesterAndAuthors['requester'];
   /** The types of the files that the caller found but did not send, such as Dockerfiles. They can only cause a refusal. */
   readonly unsent?: readonly string[];
+  /** Set if the caller takes a set of version 2 in place of the one whose digest it has stated (`set=2` in the URL). */
+  readonly acceptsVersion2?: true;
+  /** The sets in force of the environment, if this server knows them. */
+  readonly inForce?: readonly HeldSet[] | undefined;
 }
 
 /** The result of a checked set, as plain values. */
@@ -71,6 +82,8 @@ export interface CheckResult {
   readonly titles: readonly { readonly code: string; readonly title: string; readonly remedy?: string }[];
   /** If the caller builds a change bundle: the ids of the approvals and waivers that the allow depends on. */
   readonly restsOn?: readonly string[];
+  /** For a set of version 2: what the caller must add to its objects to get the listing. `deletes` has all of them, by their ids. */
+  readonly set?: { readonly heading: SetHeading; readonly deletes: readonly string[] };
   /** The change bundle to store beside the ledger. It still lacks its signed record. */
   readonly change?: UnsignedChange;
   /** The statement to sign and record before the answer is sent. */
@@ -110,6 +123,7 @@ export async function checkSet(
   const request = parseCheckRequest(body);
   const rules = withRequestedFailOn(options.rules, request);
   refuseUnsent(rules, facts);
+  refuseVersion1(environment, facts);
   // An object that the set deletes becomes a document with nothing but its name.
   const deletes = request.deletes?.map(nameOnly);
   const documents = readVerifiedSet(request, deletes, options);
@@ -125,24 +139,56 @@ export async function checkSet(
     ...(deletes && { deletes }),
     sources: request.files,
     ...(facts.oidc.length === 0 ? {} : { oidc: facts.oidc }),
-    ...(environment.requiresApprovals ? { asked: requesterAndAuthorsOf(request, facts) } : {}),
+    ...(environment.requiresApprovals || namesUsers(rules.standing?.breakGlass)
+      ? { asked: requesterAndAuthorsOf(request, facts) }
+      : {}),
     ...(claims === undefined ? {} : { claims }),
     ...(claims === undefined && facts.oidc.length === 0 ? {} : { trustDigest: environment.trustDigest }),
   };
   // A record lists every rule and has a size limit, so this fails before the work of evaluating.
   refuseTooManyRules(codesOf(rules));
   // `withChangeMetadata` adds the application and the revision to the record.
-  const evaluation = withChangeMetadata(openEvaluator({ ...rules, schema }).review(change, facts), request);
+  const chosen = facts.acceptsVersion2
+    ? withSetVersion(change, rules, versionOptionsOf(request, environment, facts))
+    : change;
+  const evaluation = withChangeMetadata(openEvaluator({ ...rules, schema }).review(chosen, facts), request);
+  const { heading, entries } = evaluation.set;
   const { decision } = evaluation;
   const isBundled = request.bundle === true && decision.verdict === 'allow';
   return {
     decision,
     titles: titlesOf(rules),
+    ...(heading && {
+      set: { heading, deletes: entries.flatMap(({ id, digest }) => (digest === undefined ? [id] : [])) },
+    }),
     ...(isBundled && { restsOn: [...restsOnDecision(evaluation)] }),
     ...(environment.storesChangeBundles &&
       decision.verdict === 'allow' && { change: unsignedChange(evaluation, documents) }),
     ...unsignedRecordOf(evaluation, engine, facts),
   };
+}
+
+function refuseVersion1(
+  { requiresVersion2 }: EnvironmentCheckSettings,
+  { acceptsVersion2 }: CheckFacts,
+): void {
+  if (requiresVersion2 && !acceptsVersion2)
+    throw new WebhookError(
+      'REQUEST_SHAPE',
+      'the request is for a set of version 1, and the environment has implicitDeletes: deny',
+      {
+        hint: 'update countersign in the job; other callers add set=2 to the URL',
+      },
+    );
+}
+
+function versionOptionsOf(
+  stated: CheckRequest,
+  { requiresVersion2 }: EnvironmentCheckSettings,
+  { inForce, time }: CheckFacts,
+): SetVersionOptions {
+  const isRequired = requiresVersion2 === true;
+  return { stated, isRequired, time, removalsOf: inForce && ((set) => removalsOf(set, inForce, isRequired)) };
 }
 
 /** A caller may ask for a stricter check than the environment requires, never for a weaker one. */

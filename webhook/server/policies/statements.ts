@@ -7,7 +7,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { AttestError } from '../../../attest/error.ts';
 import { repeat } from '../../../base/async.ts';
 import { errorField } from '../../../base/error.ts';
-import type { StatementFile, StatementsInForce } from '../../../engine/approvals/index.ts';
+import { onlyForText, type StatementFile, type StatementsInForce } from '../../../engine/approvals/index.ts';
 import type { Environment } from '../../../engine/config/project.ts';
 import type { PackedRules } from '../../../engine/evaluate/packed.ts';
 import { EngineError } from '../../../engine/index.ts';
@@ -140,12 +140,12 @@ export function logStatementChanges(
     say('info', environment, 'the signed statements have changed, and the new ones are in force');
     for (const message of standing.unverified)
       if (!known.has(message)) say('warn', environment, `all requests are denied: ${message}`);
-    for (const { id, incident, people, until } of standing.breakGlass)
+    for (const { id, incident, people, until, ...glass } of standing.breakGlass)
       if (!known.has(id))
         say(
           'warn',
           environment,
-          `break-glass ${JSON.stringify(incident)} by ${people.join(', ')}, until ${until}`,
+          `break-glass ${JSON.stringify(incident)} by ${people.join(', ')}, until ${until}${onlyForText(glass)}`,
         );
   }
 }

@@ -449,8 +449,8 @@ describe('a record that depends on a waiver', () => {
 });
 
 describe('a record that depends on a break-glass', () => {
-  async function broken(key: string) {
-    const predicate = { environment: 'production', incident: 'INC-1', time: iso(0), until: iso(3) };
+  async function broken(key: string, more: { readonly users?: readonly string[] } = {}) {
+    const predicate = { environment: 'production', incident: 'INC-1', time: iso(0), until: iso(3), ...more };
     const glass = await signedBy(
       key,
       'break-glass',
@@ -471,6 +471,15 @@ describe('a record that depends on a break-glass', () => {
     expect([faultsIn(set), set?.startBy]).toEqual([{}, iso(3)]);
     expect(await faultsOf(files, { now: later(3) })).toEqual({
       start: `it rests on break-glass "INC-1", which ended at ${iso(3)}`,
+    });
+  });
+
+  it('cannot start if the break-glass names its users, because anybody could then apply it', async () => {
+    expect(await faultsOf((await broken('alice', { users: ['alice'] })).files)).toEqual({
+      start: 'it rests on break-glass "INC-1", only for "alice"',
+    });
+    expect(await faultsOf((await broken('alice', { users: ['ann'] })).files)).toEqual({
+      start: 'its approvals do not hold: 0 of 2 as "security"',
     });
   });
 
