@@ -324,6 +324,10 @@ export const FINDING_HELP = {
       'A checksum annotation or a `caBundle` differs in each rendering, so the set leaves its value open.',
     fix: 'Nothing is required. To pin it, pass the password or certificate with `--set` or `--values`.',
   },
+  'set.unprotected': {
+    cause: 'The webhook never compares this object with the approved one, so only drift detection covers it.',
+    fix: 'Nothing is required. Limit who may write it with RBAC. For a kind such as ClusterRole, set `clusterScoped: true`.',
+  },
   'statement.unverified': {
     cause: 'A signed statement of the Project is unreadable or fails verification.',
     fix: 'Restore the file from version control. Remove it only if you know what it was.',

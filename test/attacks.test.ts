@@ -11,7 +11,18 @@ const [, , ...rows] = readFileSync(join(import.meta.dirname, 'attacks.md'), 'utf
 it('every published attack on signatures has a test with the title that attacks.md lists', () => {
   const numbers = rows.flatMap(([, number = '']) => (number === '' ? [] : [number]));
   const upTo32 = Array.from({ length: 32 }, (_, index) => String(index + 1));
-  expect(numbers).toEqual([...upTo32, '37', '41', '42', '43', '50', '64', '66', '67', ...'ABCDEFGHIJKLMNO']);
+  expect(numbers).toEqual([
+    ...upTo32,
+    '37',
+    '41',
+    '42',
+    '43',
+    '50',
+    '64',
+    '66',
+    '67',
+    ...'ABCDEFGHIJKLMNOPQ',
+  ]);
   const missing = rows.flatMap(([, , , test = '']) => {
     const [, file = '', title = ''] = /^`([^`]+)`: (.+)$/.exec(test) ?? [];
     const isThere = title !== '' && readFileSync(join(import.meta.dirname, file), 'utf8').includes(title);

@@ -4,6 +4,7 @@
 
 import { oneLine } from '../../base/escape/log.ts';
 import { isApprovalRule } from '../../engine/approvals/index.ts';
+import { recordedAct } from '../../engine/delivery/on_call/index.ts';
 import type { DecisionPredicate, RecordedFinding, RecordedProof } from '../../engine/record/predicate.ts';
 import { exemptionText } from '../../reports/html/report/exemptions.ts';
 import { approvalPart, type DeniedChange, emergencyPart, waiverPart } from './ways.ts';
@@ -32,11 +33,13 @@ const MOST_OBJECTS = 5;
 
 export function decisionPage({ decision, denied, rejections, titleOf }: DecisionPage): string {
   const { id, verdict, time, scope, requester, phase, basis } = decision;
+  const act = recordedAct(decision.findings);
   const facts = [
     ['Record', id],
     ['Time', time],
     ['Made by', phase === 'admission' ? 'the webhook' : phase],
     ['Requester', requester === undefined ? 'not known' : requester.id],
+    ...(act === undefined ? [] : [['Act on call', act]]),
     ...(basis === 'policy' ? [] : [['Let through by', basis]]),
   ];
   const parts = PARTS.flatMap((part) => findingsPart(part, decision, titleOf));

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Validates the keys of the Project that name Kubernetes users and clusters: `deliverers` (users that apply approved objects), `derived`
-// (operators whose writes need no record) and `clusters`. It finds the mistakes that the JSON Schema cannot.
+// (operators whose writes need no record), `onCall` and `clusters`. It finds the mistakes that the JSON Schema cannot.
+import { parseReference } from '../manifest/index.ts';
 import type { Deliverer, DerivedWrites, ProjectDelivery } from './delivery.ts';
+import type { OnCall, OnCallSettings } from './on_call.ts';
 import type { SchemaFault } from './schema.ts';
 
-type ActorSettings = ProjectDelivery & { readonly environments?: readonly { readonly name: string }[] };
+type ActorSettings = ProjectDelivery & {
+  readonly environments?: readonly (OnCallSettings & { readonly name: string })[];
+};
 
 const EVERYBODY: Readonly<Record<string, string>> = {
   'system:authenticated': 'every user',
@@ -20,6 +24,7 @@ const CORE_KINDS =
 export function actorFaults({
   deliverers = [],
   derived = [],
+  onCall = [],
   clusters = [],
   environments = [],
 }: ActorSettings): readonly SchemaFault[] {
@@ -37,6 +42,14 @@ export function actorFaults({
     ),
     ...derived.flatMap((one, index) =>
       within('derived', index, [...derivedFaults(one), ...unknownIn(one, names)]),
+    ),
+    ...onCall.flatMap((one, index) =>
+      within('onCall', index, [...onCallFaults(one), ...unknownIn(one, names)]),
+    ),
+    ...environments.flatMap(({ onCall: own = [] }, place) =>
+      own.flatMap((one, index) =>
+        within(`environments/${place}/onCall`, index, [...onCallFaults(one), ...misplaced(one)]),
+      ),
     ),
     ...twice(
       'cluster',
@@ -63,7 +76,7 @@ const twice = (
   );
 
 const unknownIn = (
-  { environments = [] }: Deliverer | DerivedWrites,
+  { environments = [] }: Deliverer | DerivedWrites | OnCall,
   names: readonly string[],
 ): readonly SchemaFault[] =>
   environments.flatMap((name, index) =>
@@ -85,6 +98,53 @@ function delivererFaults({ name, tools = [], users, groups }: Deliverer): readon
         pointer: '',
       },
     ];
+  return memberFaults(users, groups);
+}
+
+function onCallFaults({ users, groups, may, debugImages }: OnCall): readonly SchemaFault[] {
+  const faultIf = (isFault: boolean, message: string, pointer: string): readonly SchemaFault[] =>
+    isFault ? [{ message, pointer }] : [];
+  const mayDebug = may.includes('debug');
+  return [
+    ...faultIf(
+      users === undefined && groups === undefined,
+      'this entry of onCall matches nobody: give it users or groups',
+      '',
+    ),
+    ...memberFaults(users, groups),
+    ...faultIf(
+      mayDebug && debugImages === undefined,
+      '"debug" requires debugImages: list the repositories of the images that it may start',
+      `/may/${may.indexOf('debug')}`,
+    ),
+    ...faultIf(
+      !mayDebug && debugImages !== undefined,
+      'debugImages has no effect: add "debug" to may',
+      '/debugImages',
+    ),
+    ...(debugImages ?? []).flatMap((image, index) =>
+      faultIf(
+        parseReference(image).registry === '',
+        `${JSON.stringify(image)} must be a repository or an image, such as registry.example/debug`,
+        `/debugImages/${index}`,
+      ),
+    ),
+  ];
+}
+
+const misplaced = ({ environments }: OnCall): readonly SchemaFault[] =>
+  environments === undefined
+    ? []
+    : [
+        {
+          message:
+            'an entry of an environment holds only there: move it to the top of the Project, or remove environments',
+          pointer: '/environments',
+        },
+      ];
+
+/** Finds users and groups that stand for everybody. */
+function memberFaults(users: Deliverer['users'], groups: Deliverer['groups']): readonly SchemaFault[] {
   return [
     ...(users ?? []).flatMap((user, index) => userFaults(user, `/users/${index}`)),
     ...(groups ?? []).flatMap((group, index) =>

@@ -2,6 +2,7 @@
 // The settings of the Project about approved delivery: which objects may reach a protected environment, and through which users. An
 // environment is protected if the webhook admits only objects that a signed record approves.
 import type { Enforce } from '../evaluate/decide/enforcement.ts';
+import type { OnCallSettings } from './on_call.ts';
 
 /** A requirement for an admission: the rules must pass, or a record must have approved the object. */
 type Requirement = 'policy' | 'record';
@@ -56,6 +57,8 @@ export type RecordSource = (
 ) & {
   /** The pause between two polls, such as `10s`. Default: `3s`. */
   readonly every?: string;
+  /** How long the source may fail before no new set starts, such as `30m`. Default: `5m`. */
+  readonly mayFailFor?: string;
 };
 
 /** A cluster by its name and the uid of its namespace kube-system. */
@@ -65,7 +68,7 @@ interface EnrolledCluster {
 }
 
 /** The keys of the Project about delivery. */
-export interface ProjectDelivery {
+export interface ProjectDelivery extends OnCallSettings {
   readonly deliverers?: readonly Deliverer[];
   readonly derived?: readonly DerivedWrites[];
   readonly recordSources?: readonly RecordSource[];
@@ -75,16 +78,18 @@ export interface ProjectDelivery {
 }
 
 /** The keys of an environment about delivery. */
-export interface EnvironmentDelivery {
+export interface EnvironmentDelivery extends OnCallSettings {
   /** What an object needs to be admitted. Default: `[policy]`, so passing the rules is enough. */
   readonly require?: readonly Requirement[];
   /** Whether a missing record denies, warns or is only audited. Default: `deny`, whatever the environment's `enforce` says. */
   readonly enforceRecord?: Enforce;
   /** The changes that mutating webhooks of the cluster may make. They are allowed for every deliverer. */
   readonly mutations?: Mutations;
+  /** `deny` refuses new sets of version 1, which let go of every object that they drop. Default: `allow`. */
+  readonly implicitDeletes?: 'allow' | 'deny';
   /** How long after it was replaced a set may be rolled back to, such as `30d`. Default: `90d`. `0d` allows no rollback. */
   readonly rollback?: { readonly within: string };
-  /** Digests of earlier Projects and policies. A set that was checked under them may still be first applied until the day `until` (UTC). */
+  /** Digests of earlier settings, Projects and policies. A set that was checked under them may still start until the day `until` (UTC). */
   readonly grace?: readonly { readonly digest: string; readonly until: string }[];
   /** The people who may reinstate sets (put them in force again in a rebuilt cluster), and how many of them must sign. */
   readonly reinstate?: { readonly from: readonly string[]; readonly quorum?: number };

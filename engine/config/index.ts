@@ -2,7 +2,9 @@
 // Reads the Project (`countersign.yaml`). Its schema is published (project.schema.json), and unknown keys are errors.
 // - project.ts reads the file, with schema.ts. sections.ts has most of its types.
 // - These files check what a schema cannot, and have the types of their keys: people.ts, delivery.ts, actors.ts, record_sources.ts,
-//   exemptions.ts, inventory.ts, retention.ts, ui.ts and duplicates.ts.
+//   on_call.ts, exemptions.ts, inventory.ts, retention.ts, ui.ts and duplicates.ts.
 // - namespaces.ts and names.ts find the environment of a namespace.
 // - accepted.ts reads the file of accepted findings, trust.ts computes the trust digest, and oidc.ts shows id tokens to rules.
+// - binding.ts says which settings affect an environment, and computes the digest that approvals and records bind.
+// - out_of_date.ts has the words for a server with an older Project.
 export {};

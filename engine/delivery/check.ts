@@ -3,13 +3,16 @@
 // requester's permissions, and selects the check for the operation.
 
 import type { ProjectDelivery } from '../config/delivery.ts';
-import { deliverersOf } from './actor/index.ts';
-import type { WriteRequest } from './actor/request.ts';
+import { deliverersOf, onCallOf } from './actor/index.ts';
+import type { AdmittedObject, WriteRequest } from './actor/request.ts';
 import { type Definitions, marksOf } from './compare/index.ts';
 import { checkDelete } from './delete.ts';
 import { passed } from './findings.ts';
 import { gatedFields } from './gitops/index.ts';
 import { checkReleaseSecret, isReleaseSecret, isRollingBack } from './helm.ts';
+import { orHelmNamespace } from './namespace.ts';
+import { withOnCall } from './on_call/index.ts';
+import { isReaderBinding } from './reader.ts';
 import { checkScale } from './scale.ts';
 import type { Situation } from './situation.ts';
 import type { DeliveryContext, DeliveryVerdict } from './verdict.ts';
@@ -36,7 +39,9 @@ export function deliveryContextOf(
   return {
     request,
     situation,
+    project,
     deliverers,
+    onCall: onCallOf(request.user, project, environment),
     definitions,
     mutations: [marksOf(deliverers.flatMap(({ tools }) => tools ?? [])), gatedFields(request), ...stated],
     intent: {
@@ -46,15 +51,25 @@ export function deliveryContextOf(
   };
 }
 
-/** Checks that a request applies an approved object. It changes no state: `effectsOf` gives the events that follow from an allow. */
-export function checkDelivery(context: DeliveryContext): DeliveryVerdict {
+/**
+ * Checks that a request applies an approved object, or is an act of a person on call. It changes no state: `effectsOf` gives the events
+ * that follow from an allow.
+ */
+export const checkDelivery = (context: DeliveryContext): DeliveryVerdict =>
+  withOnCall(checkApproved(context), context);
+
+function checkApproved(context: DeliveryContext): DeliveryVerdict {
   const { request } = context;
   if (request.operation === 'CONNECT')
     return { findings: [passed('connect', 'a connection changes no object, so only the rules evaluate it')] };
   // Helm stores its releases in Secrets that no manifest contains, so they have a check of their own.
   if (isReleaseSecret(request)) return checkReleaseSecret(context);
   if (request.operation === 'DELETE' || request.object === undefined) return checkDelete(context);
+  const isReader = ({ value }: AdmittedObject): boolean =>
+    isReaderBinding(request.id, value, context.situation.account);
+  if (isReader(request.object) && isReader(request.old ?? request.object))
+    return { findings: [passed('reader', 'this RoleBinding only lets the webhook read objects back')] };
   return request.subResource === 'scale'
     ? checkScale(request.object, context)
-    : checkWrite(request.object, context);
+    : orHelmNamespace(checkWrite(request.object, context), context);
 }

@@ -2,6 +2,7 @@
 // The findings of the delivery check, which admits only objects that a signed record approves. The rule of a denial names the step that
 // failed, such as `delivery.content`.
 
+import type { OnCallAct } from '../config/on_call.ts';
 import type { Environment } from '../config/project.ts';
 import { enforcementAt } from '../evaluate/decide/enforcement.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
@@ -13,7 +14,17 @@ import { shortSetDigest } from './situation.ts';
 export type DeliveryFinding = Omit<Finding, 'object'>;
 
 /** The reasons for which a request passes. */
-type Pass = 'approved' | 'kept' | 'unchanged' | 'helm-release' | 'replaceable' | 'connect' | 'unprotected';
+type Pass =
+  | 'approved'
+  | 'kept'
+  | 'unchanged'
+  | 'helm-release'
+  | 'reader'
+  | 'helm-namespace'
+  | 'replaceable'
+  | 'connect'
+  | 'unprotected'
+  | `on-call.${OnCallAct}`;
 
 export const passed = (why: Pass, message: string, path?: string): DeliveryFinding => ({
   rule: `delivery.${why}`,

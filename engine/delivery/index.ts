@@ -14,6 +14,9 @@
 //
 // The other files:
 // - gitops/ checks a sync of Argo CD and the promotion of a Rollout before they start, with the sets from live.ts.
+// - namespace.ts allows `helm --create-namespace`. immutable.ts allows a deletion that changes an immutable field, with stored.ts.
+// - on_call/ lets the people on call scale, pause and debug without a record.
 // - situation.ts and verdict.ts have the input and the result of the check. outcome.ts has the form that the evaluator gets.
+// - reader.ts recognises the RoleBinding with which the webhook reads a protected namespace.
 // - findings.ts words the findings, ids.ts classifies objects, and enrolment.ts limits records to the listed clusters.
 export {};

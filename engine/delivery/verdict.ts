@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The input and the result of the delivery check, which compares a write to a protected environment with the approved sets.
 
-import type { Deliverer, Mutations } from '../config/delivery.ts';
+import type { Deliverer, Mutations, ProjectDelivery } from '../config/delivery.ts';
+import type { OnCall } from '../config/on_call.ts';
 import type { WriteRequest } from './actor/request.ts';
 import type { ApprovedSet } from './bundle/set.ts';
 import type { Definitions } from './compare/index.ts';
@@ -17,8 +18,11 @@ import type { Intent, Validity } from './timeline/validity.ts';
 export interface DeliveryContext {
   readonly request: WriteRequest;
   readonly situation: Situation;
+  readonly project: ProjectDelivery;
   /** The entries of the Project that list the requester. */
   readonly deliverers: readonly Deliverer[];
+  /** The entries of `onCall` that list the requester. */
+  readonly onCall: readonly OnCall[];
   /** The allowed differences from an approved object, such as sidecars, for this environment and these deliverers. */
   readonly mutations: readonly Mutations[];
   readonly definitions: Definitions | undefined;

@@ -83,7 +83,7 @@ export const SUITES: readonly Suite[] = [
   }),
   cluster({
     name: 'approved content, and a week of life',
-    parts: ['delivery', 'actors', 'content', 'week'],
+    parts: ['delivery', 'binding', 'actors', 'content', 'week'],
     about: [
       ...DELIVERY,
       'engine/delivery/actor',
@@ -111,7 +111,7 @@ export const SUITES: readonly Suite[] = [
   }),
   cluster({
     name: 'emergencies and disasters',
-    parts: ['emergency'],
+    parts: ['emergency', 'on-call'],
     about: [
       ...DELIVERY,
       'cli/people',

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The top of a decision's page in the web UI: the verdict in words, and one line each for the requester, the policies, the approvers and
 // the record. The lines are drawn like the signature lines of a paper form.
+
 import { isApprovalRule } from '../../engine/approvals/index.ts';
+import { recordedAct } from '../../engine/delivery/on_call/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import {
   capitalised,
@@ -160,6 +162,13 @@ function allowedWords(view: DecisionView): VerdictText {
       lead: html`${checked} The rules alone would deny it.${limit}`,
     };
   }
+  const act = recordedAct(decision.findings);
+  if (act !== undefined)
+    return {
+      kind: 'waived',
+      title: `Allowed on call: ${act}`,
+      lead: html`${checked} No record approves it, so it shows as drift until it is undone or approved.`,
+    };
   return {
     kind: 'allow',
     title: warnings === 0 ? 'Allowed' : `Allowed, with ${plural(warnings, 'warning')}`,

@@ -3,6 +3,7 @@
 // - A sync of Argo CD, or the promotion of an Argo Rollout, starts a deployment without containing its objects. Its check is called a gate,
 //   and uses the sets of the environment that it deploys to (the target).
 // - Any other write in a protected environment must match an approved set, or be a controller's own work (admit.ts).
+// - An object without a namespace that an approved set names is checked in the environment of that set.
 // - A request in an unprotected environment is not checked, and gets a warning at most.
 
 import { isProtected } from '../../engine/config/delivery.ts';
@@ -11,12 +12,13 @@ import type { WriteRequest } from '../../engine/delivery/actor/index.ts';
 import { passed, UNCHECKED_APPROVALS } from '../../engine/delivery/findings.ts';
 import { type Gate, gateOf } from '../../engine/delivery/gitops/index.ts';
 import { liveSets } from '../../engine/delivery/live.ts';
+import { isRolloutPause } from '../../engine/delivery/on_call/index.ts';
 import type { Delivery } from '../../engine/delivery/outcome.ts';
 import type { Placement } from '../../engine/index.ts';
 import type { DeliveryCheck } from '../admission/handler.ts';
 import type { ParsedReview } from '../admission/review.ts';
 import { checkProtectedWrite, deliveryInputFor, finalFindings, type WriteCheckContext } from './admit.ts';
-import { environmentOfRequest } from './protection.ts';
+import { environmentOfNamed, environmentOfRequest } from './protection.ts';
 import { type KindOf, writeRequestOf } from './request.ts';
 
 export interface DeliveryCheckContext extends WriteCheckContext {
@@ -37,6 +39,12 @@ export async function checkAdmissionDelivery(
   environment: Environment | undefined,
   context: DeliveryCheckContext,
 ): Promise<DeliveryCheck | undefined> {
+  const single = review.namespace === undefined ? writeRequestOf(review, context.kindOf) : undefined;
+  const naming = single && environmentOfNamed(single.id, context.protection);
+  if (single !== undefined && naming !== undefined) {
+    const checked = await checkProtectedWrite(single, naming, context);
+    return { ...checked, delivery: { ...checked.delivery, placement: { environment: naming.name } } };
+  }
   const isInProtected = environment !== undefined && isProtected(environment);
   if (!isInProtected && review.group !== 'argoproj.io') return uncheckedApprovalsWarning(environment);
   const request = writeRequestOf(review, context.kindOf);
@@ -46,6 +54,7 @@ export async function checkAdmissionDelivery(
       : uncheckedApprovalsWarning(environment);
   const gate = gateOf(request, context.protection.found.project);
   if (gate === undefined) return ordinary();
+  if (isInProtected && isRolloutPause(deliveryInputFor(request, environment, context))) return ordinary();
   const target = environmentOfRequest(
     gate.namespace,
     await context.place(gate.namespace),

@@ -23,6 +23,7 @@ export type DiagnosisSubject =
   | 'require'
   | 'enrolment'
   | 'sources'
+  | 'reading'
   | 'timeline'
   | 'bootstrap'
   | 'administrators'
@@ -36,6 +37,7 @@ export type DiagnosisSubject =
   | 'exec'
   | 'certificates'
   | 'placement'
+  | 'on-call'
   | 'mutation'
   | 'custom-kinds'
   | 'cluster-scoped';

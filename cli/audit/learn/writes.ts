@@ -5,6 +5,7 @@ import { textAt } from '../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { componentOf, OWNER_KINDS } from '../../../engine/controllers/index.ts';
 import { type AdmittedObject, userInfoOf, type WriteRequest } from '../../../engine/delivery/actor/index.ts';
+import { recordedAct } from '../../../engine/delivery/on_call/index.ts';
 import { denies } from '../../../engine/evaluate/decide/finding.ts';
 import { isObject, type JsonValue } from '../../../engine/manifest/index.ts';
 import { DECISION_TYPES, type DecisionPredicate, readDecision } from '../../../engine/record/predicate.ts';
@@ -64,14 +65,17 @@ export async function readWrites(
 
 const isAboutDelivery = ({ rule }: { readonly rule: string }): boolean => rule.startsWith('delivery.');
 
-/** Whether to learn from an admission: its user is not Kubernetes itself, it is no CONNECT, and only `delivery.*` rules failed. */
+/**
+ * Whether to learn from an admission: its user is not Kubernetes itself, it is neither a CONNECT nor an act of a person on call, and only
+ * `delivery.*` rules failed.
+ */
 function isEvidence({ requester, findings, scope }: DecisionPredicate): boolean {
   const user = requester?.id;
   if (user === undefined || componentOf(user) !== undefined || user.startsWith('system:node:')) return false;
   const isRefused = findings.some(
     (one) => !isAboutDelivery(one) && (one.result === 'fail' || one.result === 'error'),
   );
-  return !isRefused && !scope.operations.includes('CONNECT');
+  return !isRefused && recordedAct(findings) === undefined && !scope.operations.includes('CONNECT');
 }
 
 /** Reads the outcome from the findings of the `delivery.*` rules, with which the webhook demands a record. */

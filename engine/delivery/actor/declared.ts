@@ -7,6 +7,7 @@ import type {
   EnvironmentDelivery,
   ProjectDelivery,
 } from '../../config/delivery.ts';
+import { type OnCall, onCallIn } from '../../config/on_call.ts';
 import type { UserInfo } from './request.ts';
 import { isGitopsTool, STANDARD_USERS } from './tools.ts';
 
@@ -44,6 +45,16 @@ export const deliverersOf = (
       appliesIn(one, environment) &&
       (usersOfDeliverer(one).includes(username) ||
         (one.groups?.some((group) => groups.includes(group)) ?? false)),
+  );
+
+/** The entries of `onCall` in an environment that name the user or one of its groups. */
+export const onCallOf = (
+  { username, groups }: UserInfo,
+  project: ProjectDelivery,
+  environment: EnvironmentDelivery & { readonly name: string },
+): readonly OnCall[] =>
+  onCallIn(environment, project).filter(
+    (one) => one.users?.includes(username) || one.groups?.some((group) => groups.includes(group)),
   );
 
 /** The entries of `derived` for a user in an environment. */

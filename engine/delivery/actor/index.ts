@@ -6,7 +6,7 @@
 // - derive/ decides whether a write of a controller or an operator follows from objects that are already in the cluster.
 // A deliverer is a user who is expected to apply objects; `deliverersOf` finds a sender's entries. `kindName` writes `apps/Deployment`.
 export { type Actor, actorOf } from './actor.ts';
-export { type DeclaredActors, declaredActorsOf, deliverersOf, kindName } from './declared.ts';
+export { type DeclaredActors, declaredActorsOf, deliverersOf, kindName, onCallOf } from './declared.ts';
 export { type RecordedActor, recordedActor } from './recorded.ts';
 export type { AdmittedObject, UserInfo, WriteRequest } from './request.ts';
 export { userInfoOf } from './user.ts';

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // An approved set is a verified change bundle: the objects that one record allows into an environment. The webhook compares admissions with
 // these plain values.
+import type { SetHeading } from '../../record/listing.ts';
 
 /** The steps of the check for a deliverer, in their order. A finding has the rule `delivery.<step>`. */
-export type DeliveryStep = 'candidates' | 'record' | 'content' | 'secret' | 'images' | 'delete';
+export type DeliveryStep = 'candidates' | 'record' | 'content' | 'secret' | 'images' | 'delete' | 'on-call';
 
 /** Why a record does not count. Each message is a whole clause, such as `it is for cluster "eu-1"`. */
 export interface Refusal {
@@ -37,6 +38,8 @@ export interface ApprovedSet {
   readonly application?: string;
   /** The commit or chart version that the set was made from, as the record states it. */
   readonly revision?: string;
+  /** Only a set of version 2 has one. Its approvers have signed `application` and `revision`, and it drops no object implicitly. */
+  readonly heading?: SetHeading;
   /** The patterns of `scope.namespaces`. Absent: any namespace of the environment. */
   readonly namespaces?: readonly string[];
   readonly objects: ReadonlyMap<string, ApprovedObject>;

@@ -17,6 +17,8 @@ export interface ExpectedObject {
   readonly defaulted?: Fields;
   /** The CustomResourceDefinition of a custom kind, if it is in the same set as the object. */
   readonly definition?: Definition;
+  /** For a CronJob: the Job that its template gives, without a name. */
+  readonly job?: ExpectedObject;
   /** The minor version of the cluster, if it is known. */
   readonly minor?: number;
 }
@@ -53,9 +55,24 @@ export async function expectObjects(
       stated,
       ...(defaulted && { defaulted }),
       ...(definition && { definition }),
+      ...(kindNameOf(stated) === 'batch/CronJob' && { job: await jobOf(stated, { toolchain, kubernetes }) }),
       ...(minor === undefined ? {} : { minor: Number(minor) }),
     });
   }
+  return expected;
+}
+
+/** The template in a CronJob gets no defaults of a Job, so it is defaulted once more as a Job. */
+async function jobOf(cronJob: Fields, options: ExpectOptions): Promise<ExpectedObject> {
+  const template = at(cronJob, 'spec', 'jobTemplate');
+  const [labels, annotations] = ['labels', 'annotations'].map((key) => at(template, 'metadata', key) ?? {});
+  const job = {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { labels, annotations },
+    spec: at(template, 'spec') ?? {},
+  };
+  const [expected = { stated: {} }] = await expectObjects([Buffer.from(exactText(job))], options);
   return expected;
 }
 

@@ -68,3 +68,31 @@ describe('the deliverers, operators and clusters of a Project', () => {
     ]);
   });
 });
+
+describe('the key onCall', () => {
+  it('is refused if it matches nobody or everybody, or lacks the images for debug', () => {
+    const faults = actorFaults({
+      onCall: [
+        {
+          groups: ['sre'],
+          may: ['debug'],
+          debugImages: ['registry.example/debug'],
+          environments: ['production'],
+        },
+        { groups: ['system:authenticated'], may: ['scale', 'debug'], environments: ['other'] },
+        { may: ['scale'], debugImages: ['registry.example/'] },
+      ],
+      environments: [
+        {
+          name: 'production',
+          onCall: [{ users: ['system:anonymous'], may: ['pause'], environments: ['production'] }],
+        },
+      ],
+    });
+    expect(faults.map(({ pointer }) => pointer)).toEqual([
+      ...['/onCall/1/groups/0', '/onCall/1/may/1', '/onCall/1/environments/0'],
+      ...['/onCall/2', '/onCall/2/debugImages', '/onCall/2/debugImages/0'],
+      ...['/environments/0/onCall/0/users/0', '/environments/0/onCall/0/environments'],
+    ]);
+  });
+});

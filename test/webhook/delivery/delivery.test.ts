@@ -4,3 +4,4 @@ import './steps.ts';
 import './time.ts';
 import './ledger.ts';
 import './widening.ts';
+import './on_call.ts';

@@ -3,6 +3,7 @@
 // - powers.ts names the RBAC rights that bypass the webhook, rights.ts reads the bindings, and holders.ts lists the users who have them.
 // - reach.ts finds changes that the webhook does not see, and cycles.ts finds parts that could not start in a rebuilt cluster.
 // - enrolment.ts checks that the Project lists this cluster, by the uid of kube-system. Records then count only in the listed clusters.
+// - on_call.ts lists the people whom the Project lets act without an approval.
 // - sources.ts checks when the server last read each store of approvals (record source). A server that lags misses revocations.
 // - timeline.ts checks that several replicas share one ledger in PostgreSQL, from which they learn which approved sets are in force.
 import { at, textAt } from '../../../base/json/fields.ts';
@@ -16,15 +17,18 @@ import { labelsOf, namespacesIn } from '../../../kube/namespaces.ts';
 import { placementOf } from '../../admission/namespaces/placement.ts';
 import { readConfiguration, type StoredConfiguration } from '../../registration/stored.ts';
 import { type Diagnosis, tryExamine } from '../diagnosis.ts';
+import { fetchMetrics, type MetricsAccess } from '../metrics.ts';
 import { listAllObjects, nameOf, selectorMatches } from '../objects.ts';
+import { checkReading } from '../reading.ts';
 import { podsBehind } from '../server.ts';
 import { checkBootstrapCycles } from './cycles.ts';
 import { checkEnrolment } from './enrolment.ts';
 import { listBypassHolders } from './holders.ts';
+import { listOnCall, onCallEntries } from './on_call.ts';
 import { bypassesIn, type ClusterLayout } from './powers.ts';
 import { checkMutators, checkUnsentKinds } from './reach.ts';
 import { readGrants } from './rights.ts';
-import { checkSourceAges, type MetricsAccess } from './sources.ts';
+import { checkSourceAges } from './sources.ts';
 import { checkSharedLedger } from './timeline.ts';
 
 export interface BypassExamination {
@@ -44,7 +48,7 @@ export interface BypassExamination {
  * turns a failed request into an `unknown` result under the given subject, so that the other checks still run.
  */
 export function examineBypasses(examination: BypassExamination): Promise<readonly Diagnosis[]> {
-  const { api, name, project, cluster, expected, metrics } = examination;
+  const { api, name, project, cluster, expected } = examination;
   return tryExamine('administrators', async () => {
     const [stored, namespaces] = await Promise.all([
       readConfiguration(api, name),
@@ -65,14 +69,10 @@ export function examineBypasses(examination: BypassExamination): Promise<readonl
     const ofProject = project?.environments.some(isProtected)
       ? [
           checkEnrolment(project, cluster, uid),
+          ...listOnCall(project),
           ...(stored === undefined || webhooks.length === 0
             ? []
-            : [
-                ...(await checkSourceAges(stored, metrics)),
-                ...(await tryExamine('timeline', async () =>
-                  checkSharedLedger(await webhookPods(api, stored), project),
-                )),
-              ]),
+            : await examineServer({ ...examination, project }, stored, layout)),
           ...(await tryExamine('bootstrap', () =>
             checkBootstrapCycles(api, project, { ...layout, deliverers }),
           )),
@@ -87,6 +87,26 @@ export function examineBypasses(examination: BypassExamination): Promise<readonl
       ...(await tryExamine('custom-kinds', () => checkUnsentKinds(api, webhooks, project))),
     ];
   });
+}
+
+/** Checks the running server: its record sources, its ledger, and its rights to read the protected namespaces. */
+async function examineServer(
+  { api, name, project, metrics: access }: BypassExamination & { readonly project: Project },
+  stored: StoredConfiguration,
+  { own = 'countersign', protected: namespaces }: ClusterLayout,
+): Promise<readonly Diagnosis[]> {
+  const metrics = await fetchMetrics(stored, access);
+  return [
+    ...checkSourceAges(metrics),
+    ...(await tryExamine('timeline', async () => {
+      const pods = await webhookPods(api, stored);
+      const usualAccount = { namespace: own, name };
+      return [
+        ...checkSharedLedger(pods, project),
+        ...(await checkReading({ api, namespaces, pods, usualAccount, metrics })),
+      ];
+    })),
+  ];
 }
 
 /** The namespaces of the service accounts among these users. */
@@ -129,6 +149,7 @@ async function readLayout(
         ...serviceAccountNamespaces([
           ...deliverers.flatMap(usersOfDeliverer),
           ...derived.map(({ user }) => user),
+          ...(project ? onCallEntries(project) : []).flatMap(({ users = [] }) => users),
         ]),
       ]),
     ],
