@@ -9,6 +9,7 @@ export const WAIT_FLAGS: Flags = {
   env: { value: 'NAME', help: 'environment that the change is for' },
   project: { value: 'FILE', help: 'the Project (default countersign.yaml in this folder, if there is one)' },
   cluster: { value: 'NAME', help: 'cluster to wait for (default: the cluster of --env in the Project)' },
+  ready: { help: 'also wait until the workloads are available with the approved images' },
   timeout: { value: 'DURATION', help: 'how long to wait, such as 90s or 1h (default 15m); 0s looks once' },
   grace: {
     value: 'DURATION',

@@ -63,6 +63,8 @@ export async function follow(
     polledMs = elapsed();
     const ended = (result: WaitOutcome['result']) => ({ result, seconds: polledMs / 1000, sources: seen });
     if (seen.every(({ state }) => state === 'applied')) return ended('applied');
+    // A server without a connection will never confirm the set, so waiting longer is of no use.
+    if (seen.every(({ state }) => state === 'applied' || state === 'admitted')) return ended('admitted');
     const failure = FAILURES.find((one) => seen.some(({ state }) => state === one));
     if (failure !== undefined) failedMs ??= polledMs;
     if (polledMs >= timeoutMs) return ended(failure ?? 'timed-out');

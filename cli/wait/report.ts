@@ -8,6 +8,7 @@ import type { SourceProgress, WaitOutcome } from './follow.ts';
 
 const WORDS: Readonly<Record<WaitOutcome['result'], string>> = {
   applied: 'is applied in',
+  admitted: 'was admitted, not confirmed, in',
   denied: 'was denied in',
   partial: 'is only partly applied in',
   failed: 'could not be applied in',

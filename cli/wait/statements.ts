@@ -6,8 +6,10 @@ import { AttestError, type Trust, verifyRecord } from '../../attest/index.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { at, textAt } from '../../base/json/fields.ts';
 import { parseStrict } from '../../base/json/strict.ts';
+import { DRIFT_TYPE } from '../../engine/delivery/drift/predicates.ts';
 import type { Progress } from '../../engine/delivery/gitops/index.ts';
 import { clusterNames, ledgerProgress } from '../../engine/delivery/gitops/progress/ledger.ts';
+import type { Goal } from '../../engine/delivery/gitops/progress/reported.ts';
 import { APPLIED_TYPE, type AppliedPredicate } from '../../engine/delivery/timeline/applied.ts';
 import { EVENT_TYPE } from '../../engine/delivery/timeline/statements.ts';
 import { DECISION_TYPES } from '../../engine/record/predicate.ts';
@@ -16,7 +18,7 @@ import { trustOf } from '../../project/people/standing.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
 import type { Args } from '../args.ts';
-import { postCheck, serverOf } from '../check/server/client.ts';
+import { postCheck, serverOf, warningsIn } from '../check/server/client.ts';
 import { UsageError } from '../exit.ts';
 import { readToken } from '../inputs/tokens.ts';
 import type { Io } from '../io.ts';
@@ -29,6 +31,7 @@ export interface StatementFilter {
   readonly change: FollowedChange;
   readonly found: LoadedProject | undefined;
   readonly cluster: AppliedPredicate['cluster'];
+  readonly goal: Goal;
   /**
    * Whether the webhook's denials count as denials of this change. False if Flux or Argo CD is followed, whose status shows only its own
    * denials.
@@ -36,7 +39,7 @@ export interface StatementFilter {
   readonly countsDenials: boolean;
 }
 
-const TIMELINE_TYPES = [APPLIED_TYPE, EVENT_TYPE];
+const TIMELINE_TYPES = [APPLIED_TYPE, EVENT_TYPE, DRIFT_TYPE];
 const ANSWER_MS = 75_000;
 
 /** Returns a source whose `look` reads the statements about the change from a ledger. Rejects with {AttestError} LEDGER_* | TRUST_* */
@@ -50,7 +53,8 @@ export async function ledgerSource(args: Args, filter: StatementFilter, io: Io):
     );
   try {
     const trust = ledgerTrust(args, filter.found, join(place.state, 'trust.json'));
-    const look = async () => progressOf(await ledger.about(filter.change), trust, filter, io);
+    const look = async () =>
+      progressOf(await ledger.about({ ...filter.change, withDrift: true }), trust, filter, io);
     return { name: 'ledger', look, close: ledger.close };
   } catch (error) {
     await ledger.close();
@@ -69,8 +73,16 @@ export function serverSource(args: Args, filter: StatementFilter, io: Io): Progr
       'use --trust FILE with trust.json of the server, or add its keys and logs to trust in the Project',
     );
   const { environment, listing, record, time } = filter.change;
-  const request = { apiVersion: 'countersign.dev/v1alpha1', kind: 'AppliedRequest', listing, record, time };
+  const request = {
+    apiVersion: 'countersign.dev/v1alpha1',
+    kind: 'AppliedRequest',
+    listing,
+    record,
+    time,
+    drift: true,
+  };
   const name = args.text('id-token');
+  const warned = new Set<string>();
   const look = async (): Promise<Progress> => {
     // A file is read each time, so that a job can renew a token that expires.
     const token = name === undefined ? {} : { token: readToken(name, io) };
@@ -85,6 +97,12 @@ export function serverSource(args: Args, filter: StatementFilter, io: Io): Progr
           hint: 'check that --server names a Countersign server',
         },
       );
+    for (const warning of warningsIn(response)) {
+      // An age in the text grows with each answer, and must not make the warning a new one.
+      const topic = warning.replace(/\d+/g, '');
+      if (!warned.has(topic)) io.err(`warning: ${warning}\n`);
+      warned.add(topic);
+    }
     const uid = textAt(response, 'cluster', 'uid');
     const cluster = { ...(uid === undefined ? {} : { uid }), ...filter.cluster };
     return progressOf(records, trust, { ...filter, cluster }, io);
@@ -139,5 +157,5 @@ function progressOf(records: readonly unknown[], trust: Trust, filter: Statement
       'the environment runs in several clusters',
       `add --cluster with one of: ${names.join(', ')}`,
     );
-  return ledgerProgress(payloads, change, cluster);
+  return ledgerProgress(payloads, change, cluster, filter.goal);
 }

@@ -27,7 +27,7 @@ export const wait: Command = {
   details: [
     "Reads the webhook's signed statements, the status of Flux or Argo CD, or both. All of them must say that the change is applied.",
     'Without a change bundle or record, it follows the newest allowed check of the environment in the ledger.',
-    'Exit code: 0 applied; 1 denied; 5 a source cannot be read or verified; 6 partial or failed; 7 timed out.',
+    'Exit code: 0 applied; 1 denied; 5 a source cannot be read or verified; 6 partial, drifted, failed, or admitted but not confirmed; 7 timed out.',
   ].join('\n'),
   flags: WAIT_FLAGS,
   run,
@@ -36,6 +36,7 @@ export const wait: Command = {
 const EXITS: Readonly<Record<WaitOutcome['result'], ExitCode>> = {
   applied: 0,
   denied: 1,
+  admitted: 6,
   partial: 6,
   failed: 6,
   'timed-out': 7,
@@ -99,8 +100,9 @@ async function followPlan(
   io: Io,
 ): Promise<WaitOutcome> {
   const { change, receiver } = plan;
-  // Whether the webhook's signed statements are read: always without Flux or Argo CD, and otherwise if a flag names their source.
-  const isProved = plan.targets.length === 0 || ['server', 'state', 'ledger'].some((flag) => args.has(flag));
+  // Whether the webhook's signed statements are read: always without Flux or Argo CD, and otherwise if a flag needs them.
+  const isProved =
+    plan.targets.length === 0 || ['server', 'state', 'ledger', 'ready'].some((flag) => args.has(flag));
   if (!isProved && args.has('trust'))
     throw new UsageError('--trust has no effect: no statements are read', 'add --server or --state');
   const sources: ProgressSource[] = isProved ? [await statementSource(plan, args, io)] : [];
@@ -121,7 +123,8 @@ async function statementSource(
 ): Promise<ProgressSource> {
   const uid = found?.project.clusters?.find((enrolled) => enrolled.name === name)?.uid;
   const cluster = { ...(name === undefined ? {} : { name }), ...(uid === undefined ? {} : { uid }) };
-  const filter = { change, found, cluster, countsDenials: targets.length === 0 };
+  const goal = args.has('ready') ? 'ready' : 'complete';
+  const filter = { change, found, cluster, goal, countsDenials: targets.length === 0 } as const;
   return args.has('server') ? serverSource(args, filter, io) : ledgerSource(args, filter, io);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Searches a ledger for evidence of how far an approved set of objects has been applied, for a command that waits for a deployment. The
-// webhook writes three kinds: status reports about a set, delivery events (a set started, was replaced or revoked), and denials. The caller
-// verifies and interprets them.
+// webhook writes four kinds: status reports about a set, delivery events (a set started, was replaced or revoked), drift, and denials. The
+// caller verifies and interprets them.
 import {
   drainJournal,
   type LedgerRow,
@@ -10,17 +10,23 @@ import {
   type SearchTerm,
   type SigstoreBundle,
 } from '../../attest/index.ts';
+import { DRIFT_TYPE } from '../../engine/delivery/drift/predicates.ts';
 import { type AwaitedSet, deniedIds } from '../../engine/delivery/gitops/progress/ledger.ts';
 import { APPLIED_TYPE } from '../../engine/delivery/timeline/applied.ts';
-import type { DeliveryEvent } from '../../engine/delivery/timeline/events.ts';
+import type { DeliveryEvent, EventOf } from '../../engine/delivery/timeline/events.ts';
 import { EVENT_TYPE, readEvents } from '../../engine/delivery/timeline/statements.ts';
 import { type LedgerLocation, openStoredRows } from './location.ts';
 import { openLedgerSearch } from './search.ts';
 
+/** The set to search for. Commands of earlier releases do not ask for drift, because they refuse statements of unknown types. */
+export interface AppliedQuery extends AwaitedSet {
+  readonly withDrift?: boolean;
+}
+
 /** A ledger that stays open while the caller polls it. */
 export interface AppliedLedger {
   /** The reports, events and denials about a set so far, with their proofs. Rejects with {AttestError} LEDGER_* */
-  about(awaited: AwaitedSet): Promise<readonly SigstoreBundle[]>;
+  about(awaited: AppliedQuery): Promise<readonly SigstoreBundle[]>;
   close(): Promise<void>;
 }
 
@@ -57,7 +63,7 @@ const all = (terms: Readonly<Record<string, string>>): readonly (readonly Search
  * Finds the two newest status reports about the set from each cluster. Then adds the delivery events that may have outdated them: those
  * about this set (`own`), and those in which another set took over one of its objects (`other`). Snapshots of events are skipped.
  */
-async function timelineOf(awaited: AwaitedSet, search: LedgerSearch): Promise<readonly LedgerRow[]> {
+async function timelineOf(awaited: AppliedQuery, search: LedgerSearch): Promise<readonly LedgerRow[]> {
   const found = new Map<number, LedgerRow>();
   const counts = new Map<string, number>();
   // Keeps at most `most` rows in each group (`sort`). Rows arrive newest first.
@@ -89,7 +95,28 @@ async function timelineOf(awaited: AwaitedSet, search: LedgerSearch): Promise<re
       if (read.events.some((event) => isAbout(event, awaited))) keep(row, `own ${cluster}`, MOST);
       else if (read.events.some((event) => touches(event, awaited))) keep(row, `other ${cluster}`, MOST);
     }
+  for (const row of awaited.withDrift ? await driftOf(awaited, search, from) : []) found.set(row.number, row);
   return [...found.values()].sort((a, b) => a.number - b.number);
+}
+
+/** Finds the latest statement about the drift of each object of the set in each cluster. Empty if all that drift has ended. */
+async function driftOf(
+  { environment, objects }: AwaitedSet,
+  search: LedgerSearch,
+  from: number,
+): Promise<readonly LedgerRow[]> {
+  const latest = new Map<string, { readonly row: LedgerRow; readonly event: EventOf<'drift'> }>();
+  for await (const rows of search.candidates({ terms: all({ type: DRIFT_TYPE }), from }))
+    for (const row of rows) {
+      const read = readEvents(row.payload);
+      for (const event of read?.environment === environment ? read.events : []) {
+        if (event.kind !== 'drift' || !objects.has(event.id)) continue;
+        const key = JSON.stringify([read?.cluster, event.id]);
+        if (event.time > (latest.get(key)?.event.time ?? '')) latest.set(key, { row, event });
+      }
+    }
+  const found = [...latest.values()];
+  return found.some(({ event }) => event.drift !== undefined) ? found.map(({ row }) => row) : [];
 }
 
 const isAbout = (event: DeliveryEvent, { set, record }: AwaitedSet): boolean =>

@@ -17,6 +17,7 @@ export interface Sync {
 /** Translates the result of `fluxProgress` and `argoCdProgress`. `denied` means that an admission webhook refused an object. */
 const STATES: Readonly<Record<Progress['state'], SyncState>> = {
   applied: 'reconciled',
+  admitted: 'reconciling',
   waiting: 'reconciling',
   denied: 'failed',
   partial: 'failed',

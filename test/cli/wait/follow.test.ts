@@ -48,6 +48,11 @@ describe('following a change', () => {
     });
   });
 
+  it('ends without success if the set is only admitted, even if a deliverer has applied it', async () => {
+    const outcome = await followed(() => 'admitted', until(6, 'waiting', 'applied'));
+    expect(outcome).toMatchObject({ result: 'admitted', seconds: 6 });
+  });
+
   it('times out if one source never says applied', async () => {
     expect(
       await followed(

@@ -8,9 +8,15 @@ import { generateKeyPair, readSigner } from '../../../attest/index.ts';
 import { signEntry } from '../../../attest/ledger/entry.ts';
 import type { Args } from '../../../cli/args.ts';
 import { ledgerSource } from '../../../cli/wait/statements.ts';
+import type { DriftPredicate } from '../../../engine/delivery/drift/predicates.ts';
+import type { Goal } from '../../../engine/delivery/gitops/progress/reported.ts';
 import type { AppliedPredicate } from '../../../engine/delivery/timeline/applied.ts';
 import type { DeliveryEvent } from '../../../engine/delivery/timeline/events.ts';
-import { appliedStatement, eventStatements } from '../../../engine/delivery/timeline/statements.ts';
+import {
+  appliedStatement,
+  driftStatement,
+  eventStatements,
+} from '../../../engine/delivery/timeline/statements.ts';
 import { DECISION_PREDICATE_TYPE } from '../../../engine/record/predicate.ts';
 import { openState } from '../../../project/ledger/state.ts';
 import { worldOf } from '../world.ts';
@@ -65,8 +71,15 @@ function story() {
         counts: { objects: 1, missing: 0, extra: 0, unseen: 0 },
       };
       const about = { environment, cluster: EU, time: at(minute), record: { sha256: RECORD } };
-      return append(appliedStatement(SET, { ...about, status: 'complete', ...lists, ...more }), signer);
+      const isConfirmed = more.status === undefined;
+      const times = isConfirmed ? { completeAt: at(minute) } : {};
+      return append(
+        appliedStatement(SET, { ...about, status: 'complete', ...times, ...lists, ...more }),
+        signer,
+      );
     },
+    drifts: (minute: number, more: Partial<DriftPredicate>) =>
+      append(driftStatement({ environment, cluster: EU, time: at(minute), began: [], ended: [], ...more })),
     admits: (minute: number, verdict: string, id = WEB) => {
       const findings = [{ rule: 'delivery.content', result: 'fail' }];
       const about = { id: 'd1', phase: 'admission', verdict, time: at(minute), scope: { environment } };
@@ -74,12 +87,12 @@ function story() {
       const head = { _type: 'https://in-toto.io/Statement/v1', subject: [{ digest: { sha256: NEXT } }] };
       return append(JSON.stringify({ ...head, predicateType: DECISION_PREDICATE_TYPE, predicate }));
     },
-    async seen(cluster: AppliedPredicate['cluster'] = {}, countsDenials = true) {
+    async seen(cluster: AppliedPredicate['cluster'] = {}, countsDenials = true, goal: Goal = 'complete') {
       const change = {
         ...{ environment, set: SET, record: RECORD, time: at(10), objects: new Map([[WEB, 'approved']]) },
         ...{ id: 'r1', listing: '', revision: undefined, refusal: undefined, files: undefined },
       };
-      const source = await ledgerSource(args, { change, cluster, countsDenials, found: undefined }, io);
+      const source = await ledgerSource(args, { change, cluster, countsDenials, goal, found: undefined }, io);
       const { state, message, details = [] } = await source.look().finally(() => source.close());
       return [`${state}: ${message}`, ...details].join('\n');
     },
@@ -87,7 +100,7 @@ function story() {
 }
 
 const NOTHING = 'waiting: no object of the set has arrived';
-const COMPLETE = 'applied: complete, with 1 of 1 objects seen';
+const COMPLETE = 'applied: complete, with 1 of 1 objects read back';
 
 describe('the statements about a set', () => {
   it('move its status from unseen through partial to complete', async () => {
@@ -102,6 +115,66 @@ describe('the statements about a set', () => {
     });
     expect(await seen()).toBe(`partial: objects: 1, missing: 1, left over: 0\nmissing: ${WEB}`);
     await reports(22);
+    expect(await seen()).toBe(COMPLETE);
+  });
+
+  it('are no success if the set was only admitted', async () => {
+    const { seen, reports, happens } = story();
+    await happens({
+      kind: 'admitted',
+      set: SET,
+      record: RECORD,
+      how: 'applied',
+      since: at(11),
+      time: at(11),
+    });
+    expect(await seen()).toBe(
+      'waiting: the webhook has allowed objects of the set, but the server has found none in the cluster',
+    );
+    await reports(12, { status: 'admitted' });
+    expect(await seen()).toBe(
+      'admitted: admitted, not confirmed: the server has no connection to the cluster, so it cannot read objects back\nnext: start countersign serve with --in-cluster or --kubeconfig',
+    );
+  });
+
+  it('say ready only with the time of readiness, and name the workloads until then', async () => {
+    const { seen, reports, admits } = story();
+    const ready = () => seen({}, true, 'ready');
+    await reports(11, { status: 'complete' });
+    const earlier = 'complete, with 1 of 1 objects seen by an earlier release, which read nothing back';
+    expect([await seen(), await ready()]).toEqual([
+      `applied: ${earlier}`,
+      `waiting: ${earlier}, so the set does not count as ready\nnext: upgrade the server, and start it with --in-cluster or --kubeconfig`,
+    ]);
+    const counts = { objects: 2, missing: 0, extra: 0, unseen: 1, unconfirmed: 1, unready: 1 };
+    await Promise.all([reports(12, { counts, unready: [WEB], unconfirmed: [API] }), admits(13, 'deny')]);
+    expect(await ready()).toBe(
+      `waiting: complete, with 1 of 2 objects read back, but not ready: ${WEB}\nunready: ${WEB}\nunconfirmed: ${API}`,
+    );
+    await reports(14, { readyAt: at(14) });
+    expect(await ready()).toBe(`${COMPLETE}, and ready since ${at(14)}`);
+  });
+
+  it('name the objects that the server cannot read', async () => {
+    const { seen, reports } = story();
+    const counts = { objects: 1, missing: 1, extra: 0, unseen: 0, unreadable: 1 };
+    await reports(12, { status: 'partial', counts, missing: [WEB], unreadable: [WEB] });
+    expect(await seen()).toBe(
+      `partial: objects: 1, missing: 1, left over: 0, unreadable: 1\nmissing: ${WEB}\nunreadable: ${WEB}\nnext: countersign doctor prints the right that the server lacks`,
+    );
+  });
+
+  it('are no success while an object of the set has drifted', async () => {
+    const { seen, reports, drifts } = story();
+    const drift = { kind: 'changed', since: at(13), paths: ['/data/a'], manager: 'kubectl' } as const;
+    await reports(12);
+    await drifts(13, { began: [{ ...drift, id: API }] });
+    expect(await seen()).toBe(COMPLETE);
+    await drifts(14, { began: [{ ...drift, id: WEB }] });
+    expect(await seen()).toBe(
+      `partial: the set was complete, but 1 of its objects has drifted\ndrift: ${WEB} is changed at /data/a; last field manager "kubectl"; since ${at(13)}\nnext: apply the set again`,
+    );
+    await drifts(15, { ended: [{ id: WEB, since: at(13) }] });
     expect(await seen()).toBe(COMPLETE);
   });
 

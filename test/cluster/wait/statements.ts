@@ -41,7 +41,7 @@ export async function statements(stage: Stage): Promise<void> {
     ]);
   });
   await check('a wait that is running sees the set become complete', async () => {
-    const waiting = waits(first, [...ledger, '--grace', '3m'], 0, 'complete, with 2 of 2 objects seen');
+    const waiting = waits(first, [...ledger, '--grace', '3m'], 0, 'complete, with 2 of 2 objects read back');
     await Promise.all([waiting, must(access, 'POST', CONFIG_MAPS, configMap('two', '1'))]);
     expectParts('output', await stage.runBlock('wait', first), [`applied: set sha256:${first.set}`]);
     expectParts('JUnit', readFileSync(join(scene.office.folder, 'wait.xml'), 'utf8'), [

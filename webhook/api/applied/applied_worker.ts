@@ -5,8 +5,7 @@ import { workerData } from 'node:worker_threads';
 import { ATTEST_ERRORS } from '../../../attest/error.ts';
 import { messageOf } from '../../../base/error.ts';
 import { serveCalls } from '../../../base/threads/thread.ts';
-import type { AwaitedSet } from '../../../engine/delivery/gitops/progress/ledger.ts';
-import { type AppliedLedger, openApplied } from '../../../project/ledger/applied.ts';
+import { type AppliedLedger, type AppliedQuery, openApplied } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 
 /** The records that a search found, or the reason why it failed. */
@@ -15,7 +14,7 @@ export type AppliedSearchResult = { readonly records: readonly object[] } | { re
 const place: LedgerLocation = workerData;
 let ledger: AppliedLedger | undefined;
 
-async function find(awaited: AwaitedSet): Promise<AppliedSearchResult> {
+async function find(awaited: AppliedQuery): Promise<AppliedSearchResult> {
   try {
     ledger ??= await openApplied(place);
     return { records: await ledger.about(awaited) };

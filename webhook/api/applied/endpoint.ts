@@ -6,15 +6,17 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { failureOf } from '../../../base/error.ts';
 import { at, textAt } from '../../../base/json/fields.ts';
 import { parseStrict } from '../../../base/json/strict.ts';
-import { type AwaitedSet, awaitedObjects } from '../../../engine/delivery/gitops/progress/ledger.ts';
+import { awaitedObjects } from '../../../engine/delivery/gitops/progress/ledger.ts';
 import { readListing } from '../../../engine/record/listing.ts';
 import type { ClusterApi } from '../../../kube/index.ts';
+import type { AppliedQuery } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import { WebhookError } from '../../error.ts';
 import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
-import { isRequestError, refuse, sendJson } from '../../http/reply.ts';
+import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
+import type { JobWarnings } from '../../server/warnings.ts';
 import { type CallerRules, requestedEnvironment, verifyCaller } from '../check/caller.ts';
 import { httpStatusOf } from '../check/endpoint.ts';
 import { openAppliedThread } from './thread.ts';
@@ -28,6 +30,7 @@ export interface AppliedSettings {
 interface AppliedEndpointOptions extends AppliedSettings {
   /** The callers that are accepted; undefined if the server has no environments. */
   readonly callerRules: () => CallerRules | undefined;
+  readonly warnings: JobWarnings;
   readonly limits: Limits;
   readonly log: Log;
   readonly now: () => Date;
@@ -45,6 +48,7 @@ export function openAppliedEndpoint({
   place,
   api,
   callerRules,
+  warnings,
   limits,
   log,
   now,
@@ -79,6 +83,7 @@ export function openAppliedEndpoint({
         kind: 'AppliedAnswer',
         cluster: { uid },
         records,
+        ...warningsField(warnings(true)),
       };
       sendJson(response, 200, JSON.stringify(answer));
     } finally {
@@ -90,12 +95,17 @@ export function openAppliedEndpoint({
   function onError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
     if (!isRequestError(error)) {
       log(failureEvent(error, {}));
-      sendJson(response, httpStatusOf(error), JSON.stringify({ error: failureOf(error) }), !request.complete);
+      sendJson(
+        response,
+        httpStatusOf(error),
+        JSON.stringify({ error: failureOf(error), ...warningsField(warnings(false)) }),
+        !request.complete,
+      );
       return;
     }
     log({ level: 'warn', event: 'refused', code: error.code, message: error.message });
     if (error.code === 'CALLER_REFUSED') response.setHeader('www-authenticate', 'Bearer');
-    refuse(request, response, error);
+    refuse(request, response, error, warnings(false));
   }
 
   return {
@@ -107,10 +117,10 @@ export function openAppliedEndpoint({
 
 /**
  * Reads the body. `listing` is the text that names the set's objects with their digests; its SHA-256 identifies the set. `record` and
- * `time` are the digest and the time of the record that allowed the set.
+ * `time` are the digest and the time of the record that allowed the set. `drift: true` also asks for the drift of its objects.
  * @throws {WebhookError} REQUEST_SHAPE
  */
-function parseAppliedRequest(body: Buffer, environment: string): AwaitedSet {
+function parseAppliedRequest(body: Buffer, environment: string): AppliedQuery {
   const value: unknown = parseStrict(body)?.value;
   const [listing = '', record = '', time = ''] = ['listing', 'record', 'time'].map((key) =>
     textAt(value, key),
@@ -118,7 +128,14 @@ function parseAppliedRequest(body: Buffer, environment: string): AwaitedSet {
   const listed = readListing(listing);
   const isComplete = listing !== '' && /^[0-9a-f]{64}$/.test(record) && !Number.isNaN(Date.parse(time));
   if (at(value, 'kind') === 'AppliedRequest' && isComplete && listed !== undefined)
-    return { environment, set: hash('sha256', listing), record, time, objects: awaitedObjects(listed) };
+    return {
+      environment,
+      set: hash('sha256', listing),
+      record,
+      time,
+      objects: awaitedObjects(listed),
+      withDrift: at(value, 'drift') === true,
+    };
   throw new WebhookError(
     'REQUEST_SHAPE',
     'the body must be an AppliedRequest with listing, record and time',

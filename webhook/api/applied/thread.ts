@@ -6,14 +6,14 @@ import { oneAtATime } from '../../../base/async.ts';
 import { messageOf } from '../../../base/error.ts';
 import { openThread } from '../../../base/threads/thread.ts';
 import { workerFile } from '../../../base/threads/worker.ts';
-import type { AwaitedSet } from '../../../engine/delivery/gitops/progress/ledger.ts';
+import type { AppliedQuery } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import type { AppliedSearchResult } from './applied_worker.ts';
 
 /** Searches a ledger. The thread starts with the first search, and ends after it has been idle for a while. */
 export interface AppliedThread {
   /** Returns the signed records about the set that a job waits for. Rejects with {AttestError} LEDGER_UNAVAILABLE */
-  about(awaited: AwaitedSet): Promise<readonly object[]>;
+  about(awaited: AppliedQuery): Promise<readonly object[]>;
   close(): Promise<void>;
 }
 
@@ -22,7 +22,7 @@ const IDLE_MS = 30_000;
 const SEARCH_MS = 60_000;
 
 export function openAppliedThread(place: LedgerLocation): AppliedThread {
-  const thread = openThread<AwaitedSet, AppliedSearchResult>({
+  const thread = openThread<AppliedQuery, AppliedSearchResult>({
     file: workerFile('applied_worker.ts', import.meta.url),
     data: place,
     // The clients of a database and of an object store find their credentials in the environment.
@@ -39,7 +39,7 @@ export function openAppliedThread(place: LedgerLocation): AppliedThread {
   };
 
   /** Runs one search, and ends the thread if it takes longer than SEARCH_MS. The thread starts again with the next call. */
-  async function search(awaited: AwaitedSet): Promise<AppliedSearchResult> {
+  async function search(awaited: AppliedQuery): Promise<AppliedSearchResult> {
     closed.signal.throwIfAborted();
     clearTimeout(idle);
     const deadline = AbortSignal.timeout(SEARCH_MS);
@@ -55,7 +55,7 @@ export function openAppliedThread(place: LedgerLocation): AppliedThread {
     }
   }
 
-  async function about(awaited: AwaitedSet): Promise<readonly object[]> {
+  async function about(awaited: AppliedQuery): Promise<readonly object[]> {
     const found = await search(awaited).catch((error: unknown) => ({ failure: messageOf(error) }));
     if ('records' in found) return found.records;
     // After a failure the thread is ended, so that the next search opens the ledger afresh.

@@ -7,9 +7,10 @@ import type { ListedObjects } from '../../../record/listing.ts';
 import { isNamespace } from '../../ids.ts';
 import { APPLIED_TYPE, type AppliedPredicate } from '../../timeline/applied.ts';
 import { GONE } from '../../timeline/events.ts';
-import { type Events, readEvents } from '../../timeline/statements.ts';
-import { applyEvent, emptyTimeline, endOfSet } from '../../timeline/timeline.ts';
+import { readEvents } from '../../timeline/statements.ts';
+import { applyEvent, emptyTimeline, endOfSet, openDrift, type Timeline } from '../../timeline/timeline.ts';
 import { type Progress, waiting } from './progress.ts';
+import { type Goal, reportedProgress } from './reported.ts';
 
 /** The set that somebody waits for. Digests are SHA-256 (hex). */
 export interface AwaitedSet {
@@ -48,7 +49,7 @@ export const clusterNames = (payloads: readonly Uint8Array[]): readonly string[]
 ];
 
 /**
- * The progress of a set in one cluster. It is read from the webhook's events and reports there. Unless these say applied or denied, a
+ * The progress of a set in one cluster. It is read from the webhook's events and reports there. Until the set is complete or admitted, a
  * denied admission of one of the set's objects makes it denied.
  * @param payloads verified statements of the webhook
  * @param wanted without a uid, the cluster of the newest statement counts, because a rebuilt cluster keeps its name
@@ -57,6 +58,7 @@ export function ledgerProgress(
   payloads: readonly Uint8Array[],
   awaited: AwaitedSet,
   wanted: Cluster,
+  goal: Goal,
 ): Progress {
   const named = payloads
     .flatMap((payload) => [readEvents(payload) ?? []].flat().map((events) => ({ ...events, payload })))
@@ -72,25 +74,35 @@ export function ledgerProgress(
         at(one, 'predicateType') === APPLIED_TYPE &&
         textAt(listAt(one, 'subject')[0], 'digest', 'sha256') === awaited.set,
     );
-  const stated = timelineProgress(here, at(report, 'predicate'), awaited);
-  if (stated.state === 'applied' || stated.state === 'denied') return stated;
-  return denialIn(payloads, awaited, wanted) ?? stated;
+  const timeline = emptyTimeline();
+  for (const event of here.flatMap(({ events }) => events)) applyEvent(timeline, event);
+  const predicate = at(report, 'predicate');
+  const outdated = withoutReport(timeline, predicate, awaited);
+  const drift = openDrift(timeline).filter(
+    ({ id, kind }) => kind !== 'unapproved' && awaited.objects.has(id),
+  );
+  const stated = outdated ?? reportedProgress(predicate, drift, goal);
+  const hasArrived =
+    outdated === undefined && ['complete', 'admitted'].includes(textAt(predicate, 'status') ?? '');
+  return hasArrived || stated.state === 'denied' ? stated : (denialIn(payloads, awaited, wanted) ?? stated);
 }
 
 /**
- * The progress according to the webhook's events. `report` is its last signed report on how complete the set is (`applied/v1`). That report
- * counts only if the set has not been revoked, replaced or changed by another set since.
+ * The progress according to the webhook's events; undefined if `report`, its last `applied/v1` about the set, counts. That report counts
+ * only if the set has not been revoked, replaced or changed by another set since.
  */
-function timelineProgress(statements: readonly Events[], report: unknown, awaited: AwaitedSet): Progress {
+function withoutReport(timeline: Timeline, report: unknown, awaited: AwaitedSet): Progress | undefined {
   const { set, record, objects } = awaited;
-  const timeline = emptyTimeline();
-  for (const event of statements.flatMap(({ events }) => events)) applyEvent(timeline, event);
   const revoked = timeline.revoked.get(record);
   if (revoked !== undefined)
     return { state: 'denied', message: `the record no longer counts: ${revoked.message}` };
   const end = endOfSet(timeline, set);
   if (end !== undefined) return waiting(`set sha256:${end.by} replaced this set at ${end.time}`);
   const [startedAt, reportedAt] = [timeline.started.get(set)?.time, textAt(report, 'time')];
+  if (startedAt === undefined && reportedAt === undefined && timeline.admitted.has(set))
+    return waiting(
+      'the webhook has allowed objects of the set, but the server has found none in the cluster',
+    );
   if (reportedAt === undefined || reportedAt < (startedAt ?? ''))
     return waiting(
       startedAt === undefined ? 'no object of the set has arrived' : 'some objects have arrived',
@@ -101,24 +113,7 @@ function timelineProgress(statements: readonly Events[], report: unknown, awaite
       ([one, { digest, time }]) =>
         time > (startedAt ?? reportedAt) && !isNamespace(one) && (objects.get(one) ?? digest) !== digest,
     ) ?? [];
-  return claim === undefined
-    ? reported(report)
-    : waiting(`set sha256:${claim.set} changed ${id} at ${claim.time}`);
-}
-
-/** Words a report. `unseen` objects never reach the webhook, and `extra` ones should have been deleted. */
-function reported(report: unknown): Progress {
-  const count = (what: string): number => Number(at(report, 'counts', what));
-  const listed = (what: string): readonly string[] => textsAt(report, what).map((id) => `${what}: ${id}`);
-  if (at(report, 'status') === 'complete') {
-    const message = `complete, with ${count('objects') - count('unseen')} of ${count('objects')} objects seen`;
-    return { state: 'applied', message, ...(count('unseen') > 0 ? { details: listed('unseen') } : {}) };
-  }
-  return {
-    state: 'partial',
-    message: `objects: ${count('objects')}, missing: ${count('missing')}, left over: ${count('extra')}`,
-    details: [...listed('missing'), ...listed('extra')],
-  };
+  return claim && waiting(`set sha256:${claim.set} changed ${id} at ${claim.time}`);
 }
 
 /** The denials of the set's objects since its record was made. */

@@ -4,10 +4,11 @@ import { quotedList } from '../../../../base/text.ts';
 
 /** How far a change has come, according to one source. */
 export interface Progress {
-  readonly state: 'applied' | 'waiting' | 'denied' | 'partial' | 'failed';
+  /** `admitted`: the webhook has allowed every object, and nothing can confirm that they were stored. */
+  readonly state: 'applied' | 'admitted' | 'waiting' | 'denied' | 'partial' | 'failed';
   /** May contain foreign text. */
   readonly message: string;
-  /** One line for each object that was denied, is missing or is left over. */
+  /** One line for each object that was denied, is missing, is left over or has drifted, and then the next step. */
   readonly details?: readonly string[];
 }
 
