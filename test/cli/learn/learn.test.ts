@@ -53,6 +53,10 @@ const WEEK: readonly Seen[] = [
   [writeOf(account('flagger'), { object: objectOf('apps/v1/Deployment', 'web-primary', {}, OF_CANARY) })],
   [writeOf(account('flagger'), { old: webOf(), object: webOf({ replicas: 0 }) })],
   [writeOf(account('injector'), { old: hookOf('YQ=='), object: hookOf('Yg==') })],
+  [
+    writeOf(account('pager'), { old: webOf(), object: webOf({ replicas: 0 }) }),
+    { fieldManager: 'kubectl-patch', delivery: { findings: [passed('on-call.scale', 'on call')] } },
+  ],
   [writeOf(account('certs'), { object: objectOf('v1/Secret', 'tls') })],
   [writeOf(account('script'), { object: webOf() })],
   [writeOf(account('denied'), { object: objectOf('v1/ConfigMap', 'bad') })],
@@ -160,7 +164,7 @@ describe('audit --learn', () => {
         `note: "${account('script')}" made 1 write to apps/Deployment: without an owner, an entry would let it bypass approvals; deliver these objects in approved changes`,
         'note: environment "production" sends no deletes, scales or custom kinds to the webhook: to learn these too, set require: [policy, record] and enforceRecord: warn',
         `note: apply the patch in the folder of ${JSON.stringify(project)}`,
-        'read 13 admissions of the last 7 days: review the 6 entries, then use git apply',
+        'read 14 admissions of the last 7 days: review the 6 entries, then use git apply',
       ],
     });
     execFileSync('git', ['apply'], { cwd: folder, input: out });
