@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { parseCommand } from '../cli/args.ts';
 import { serve } from '../cli/serve/serve.ts';
 import { openChartRenderer, plainManifests, renderChart } from '../scripts/manifests.ts';
+import { ALWAYS_READ } from '../webhook/doctor/reading.ts';
 import { EVALUATED_RESOURCES } from '../webhook/registration/configuration/rules.ts';
 import { countersign } from './cli/world.ts';
 import { type ChartObject, objectOf, objectsOf, podOf, rightsOf } from './deploy/objects.ts';
@@ -102,6 +103,56 @@ describe('the chart', () => {
     );
   });
 
+  it('lets the server list and watch the protected namespaces only, and never their Secrets', async () => {
+    const environments = [
+      { name: 'production', require: ['record'], namespaces: ['shop', 'team-*', 'flux-system'] },
+      { name: 'abroad', cluster: 'us', require: ['record'], namespaces: ['abroad'] },
+      { name: 'testing', namespaces: ['testing'] },
+    ];
+    const project = JSON.stringify({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Project', environments });
+    const render = async (readBack: object): Promise<readonly ChartObject[]> => {
+      const values = { warnOnly: false, cluster: 'eu', exemptNamespaces: ['flux-system'], project, readBack };
+      return objectsOf(await renderChart(renderer, [IMAGE, JSON.stringify(values)]));
+    };
+    const bound = (objects: readonly ChartObject[]) =>
+      objects.flatMap(({ roleRef, metadata }) =>
+        roleRef?.name === 'countersign-reader' ? (metadata.namespace ?? '*') : [],
+      );
+    const objects = await render({
+      namespaces: ['team-a'],
+      resources: [{ apiGroups: ['shop.example'], resources: ['*'] }],
+    });
+    const rights = rightsOf(objects.filter(({ metadata }) => metadata.name === 'countersign-reader'));
+    expect(bound(objects)).toEqual(['shop', 'team-a']);
+    expect(bound(await render({ allNamespaces: true }))).toEqual(['*', 'shop']);
+    expect(new Set(rights.map(({ verb }) => verb))).toEqual(new Set(['list', 'watch']));
+    expect(rights).toEqual(
+      expect.arrayContaining(
+        [...ALWAYS_READ, { group: 'shop.example', resource: '*' }].map((one) => expect.objectContaining(one)),
+      ),
+    );
+    expect(
+      rightsOf(objects).filter(({ group, resource }) => group === '' && ['secrets', '*'].includes(resource)),
+    ).toEqual([]);
+    for (const [group, resource, why] of [
+      ['', 'secrets', 'never reads'],
+      ['', '*', 'never reads'],
+      ['*', 'secrets', 'schema'],
+    ])
+      await expect(render({ resources: [{ apiGroups: [group], resources: [resource] }] })).rejects.toThrow(
+        why,
+      );
+  });
+
+  it('mounts the CA for client certificates', async () => {
+    const values = 'clientCa: {configMap: admission-ca, names: [apiserver]}';
+    const { args, mounts } = podOf(objectsOf(await renderChart(renderer, [IMAGE, values])));
+    expect([args.slice(-2), mounts.at(-1)]).toEqual([
+      ['--client-ca=/etc/client-ca/ca.crt', '--client-name=apiserver'],
+      { name: 'client-ca', mountPath: '/etc/client-ca', readOnly: true },
+    ]);
+  });
+
   it('pins a signed Project in arguments, and mounts neither a Project nor parameters', async () => {
     const signedProject = {
       reference: 'oci://a.example/b:c',
@@ -192,6 +243,8 @@ describe('the chart', () => {
       proxy: null,
       bootstrapNamespaces: null,
       owners: null,
+      readBack: null,
+      clientCa: null,
       ui: null,
     };
     expect(await renderChart(renderer, [EVERYTHING, JSON.stringify(lacking)])).toBe(everything);

@@ -52,6 +52,7 @@ export interface ChartObject {
   readonly metadata: { readonly name: string; readonly namespace?: string };
   readonly data?: Readonly<Record<string, string>>;
   readonly rules?: readonly RoleRule[];
+  readonly roleRef?: { readonly name: string };
   readonly spec?: { readonly template?: { readonly spec: PodSpec }; readonly [field: string]: unknown };
 }
 

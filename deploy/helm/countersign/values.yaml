@@ -114,6 +114,28 @@ owners:
   # Example: [{apiGroups: [cert-manager.io], resources: [certificates]}]
   resources: []
 
+# The server reads the objects of protected environments back, to confirm approved sets and to find drift. It never reads Secrets.
+# The chart grants that for built-in kinds, in the protected namespaces that it finds in "project". countersign doctor names missing rights.
+readBack:
+  # Further protected namespaces: those of a signed Project or of namespacesFrom. With Argo CD or helm template, also those of patterns
+  # and label selectors.
+  namespaces: []
+  # true: the server may read in every namespace. Use this if protected namespaces come and go.
+  allNamespaces: false
+  # The custom resources that approved sets name. Example: [{apiGroups: [monitoring.coreos.com], resources: ["*"]}]
+  resources: []
+  # The same for custom resources without a namespace. Name each resource, because these rights hold in the whole cluster.
+  # Example: [{apiGroups: [cert-manager.io], resources: [clusterissuers]}]
+  clusterResources: []
+
+# Makes /v1/admit require the client certificate of the API server. Configure the API server first, or every change is refused.
+clientCa:
+  # A ConfigMap of yours with the CAs (PEM) that sign this certificate. The server notices a change of its content.
+  configMap: ""
+  key: ca.crt
+  # The common names that the certificate may have. Empty: every client certificate of these CAs counts.
+  names: []
+
 # The web UI, and the API behind it.
 ui:
   enabled: false

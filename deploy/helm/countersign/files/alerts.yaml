@@ -36,6 +36,13 @@ groups:
         annotations:
           summary: Changes could reach a protected environment without a decision or without a record, now or within the last hour.
           description: Run "countersign records list --type coverage-gap", and compare the times with the audit log of the cluster.
+      - alert: CountersignProjectNotLoaded
+        expr: countersign_project_load_failed{job="countersign"} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.pod }} cannot load its newest Project, so a namespace that only this Project protects is open."
+          description: Run "countersign status --server", or read the event "policies" in the log. Correct the Project or its policies.
       - alert: CountersignInventoryUnusable
         expr: countersign_inventory_usable{job="countersign"} == 0
         for: 2m
@@ -110,7 +117,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.pod }} cannot read the record source {{ $labels.source }}, so it misses new approvals and revocations."
+          summary: "{{ $labels.pod }} cannot read the record source {{ $labels.source }}, so it misses revocations and starts no new set."
           description: Read the event "sources" in the log. Check the credentials of the registry and the NetworkPolicy.
       - alert: CountersignSetIncomplete
         expr: max by (namespace, environment) (countersign_incomplete_sets{job="countersign"}) > 0

@@ -61,6 +61,14 @@
 {{- if .Values.metrics.tokenSecret.name }}
 - --metrics-token-file=/etc/metrics/token
 {{- end }}
+{{- if (.Values.clientCa).configMap }}
+- --client-ca=/etc/client-ca/ca.crt
+{{- range .Values.clientCa.names }}
+- {{ printf "--client-name=%s" . | quote }}
+{{- end }}
+{{- else if (.Values.clientCa).names }}
+{{- fail "clientCa.names has no effect without a CA: set clientCa.configMap, or remove the names" }}
+{{- end }}
 {{- if (.Values.ui).enabled }}
 {{- with .Values.ui }}
 - --ui-listen={{ empty .url | ternary "127.0.0.1" "[::]" }}:{{ include "countersign.pagesPort" $ }}
@@ -159,6 +167,9 @@
 {{- if .Values.metrics.tokenSecret.name }}
 - {name: metrics, mountPath: /etc/metrics, readOnly: true}
 {{- end }}
+{{- if (.Values.clientCa).configMap }}
+- {name: client-ca, mountPath: /etc/client-ca, readOnly: true}
+{{- end }}
 {{- range include "countersign.pagesVolumes" . | fromYamlArray }}
 - {name: {{ .name }}, mountPath: /etc/{{ .name }}, readOnly: true}
 {{- end }}
@@ -209,6 +220,10 @@
 - name: metrics
   secret: {secretName: {{ quote .name }}, items: [{key: {{ quote .key }}, path: token}]}
 {{- end }}
+{{- end }}
+{{- if (.Values.clientCa).configMap }}
+- name: client-ca
+  configMap: {name: {{ quote .Values.clientCa.configMap }}, items: [{key: {{ .Values.clientCa.key | default "ca.crt" | quote }}, path: ca.crt}]}
 {{- end }}
 {{- include "countersign.pagesVolumes" . }}
 {{- with .Values.extraVolumes }}

@@ -61,6 +61,11 @@
 {{- fail "owners.resources must not contain secrets: the server never reads the Secrets of others" }}
 {{- end }}
 {{- end }}
+{{- range concat ((.Values.readBack).resources | default list) ((.Values.readBack).clusterResources | default list) }}
+{{- if and (has "" .apiGroups) (or (has "secrets" .resources) (has "*" .resources)) }}
+{{- fail "readBack must not contain secrets, or \"*\" of the group \"\": the server never reads the Secrets of others" }}
+{{- end }}
+{{- end }}
 
 {{- range $namespace := .Values.bootstrapNamespaces }}
 {{- if not $.Values.audit.everySeconds }}

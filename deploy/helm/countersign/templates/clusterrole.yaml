@@ -53,6 +53,7 @@ rules:
   {{- end }}
   {{- if include "countersign.isProtected" . }}
   # In a protected environment, the template of its owner proves that an object comes from a controller.
+  # These rights hold everywhere, so that pods are replaced also in a protected namespace that has no RoleBinding yet.
   - apiGroups: [apps]
     resources: [deployments, statefulsets, daemonsets]
     verbs: [list, watch]
@@ -65,9 +66,9 @@ rules:
   - apiGroups: [apps]
     resources: [controllerrevisions]
     verbs: [get]
-  # Pods own their claims. The uid of the namespace kube-system identifies the cluster.
+  # The uid of the namespace kube-system identifies the cluster.
   - apiGroups: [""]
-    resources: [pods, namespaces]
+    resources: [namespaces]
     verbs: [get]
   # Approved custom objects get the defaults of their definitions.
   - apiGroups: [apiextensions.k8s.io]
@@ -80,6 +81,17 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [ingressclasses]
     verbs: [list, watch]
+  # The server reads back the approved objects that have no namespace.
+  {{- range $group, $resources := include "countersign.readInCluster" . | fromYaml }}
+  - apiGroups: [{{ quote $group }}]
+    resources: [{{ join ", " $resources }}]
+    verbs: [list, watch]
+  {{- end }}
+  {{- range (.Values.readBack).clusterResources }}
+  - apiGroups: {{ toJson .apiGroups }}
+    resources: {{ toJson .resources }}
+    verbs: [list, watch]
+  {{- end }}
   {{- end }}
   {{- if (.Values.ui).enabled }}
   # The web UI shows what runs in each environment.
