@@ -6,7 +6,8 @@
 import { ownerOf } from '../controllers/index.ts';
 import type { ApprovedSet } from './bundle/set.ts';
 import { denied, passed, recordDenied } from './findings.ts';
-import { isHook, isJob } from './ids.ts';
+import { deletedTogetherWith, isHook, isJob } from './ids.ts';
+import { whyRecreated } from './immutable.ts';
 import { shortSetDigest } from './situation.ts';
 import { GONE } from './timeline/events.ts';
 import { droppedBy, replacedBy, replaces } from './timeline/succession.ts';
@@ -34,13 +35,22 @@ export function checkDelete(context: DeliveryContext): DeliveryVerdict {
     validity.is === 'refused' ? [] : [{ set, validity }],
   );
   const match = alreadyDropped(context) ?? counting.sort(byLeastChange)[0];
+  const inside = match?.set.heading && takenAlong(match.set, context);
+  if (inside !== undefined) return { findings: [contentDenied(id, inside)], seen: GONE, mayBeStale: true };
   if (match !== undefined) return { findings: matchFindings(match), match, seen: GONE };
+  const recreated = whyRecreated(context);
+  if (recreated !== undefined) return { findings: [passed('replaceable', recreated)], seen: GONE };
   const holder = context.situation.timeline.claims.get(id);
   const message =
     holder === undefined || holder.digest === GONE
       ? `no record approves deleting ${id}`
       : `${id} belongs to set ${shortSetDigest(holder.set)}, and no record approves deleting it`;
-  const remedy = 'have a set without the object approved, or list it with countersign check --delete FILE';
+  const isImplicit =
+    context.situation.environment.implicitDeletes !== 'deny' &&
+    context.situation.catalogue.recordsOf(holder?.set ?? '')[0]?.heading === undefined;
+  const remedy = isImplicit
+    ? 'have a set without the object approved, or list it with countersign check --delete FILE'
+    : 'have a change approved that lists the deletion: countersign check --server lists what a change removes, and --delete FILE adds to that';
   const reasons = candidates
     .slice(0, 1)
     .flatMap(({ set, validity }) => (validity.is === 'refused' ? [recordDenied(set, validity.refusal)] : []));
@@ -69,6 +79,33 @@ function whyReplaceable({ request, situation, deliverers, intent }: DeliveryCont
   return isTransient ? 'a deliverer deletes approved hooks and Jobs in order to run them again' : undefined;
 }
 
+/** An approved object that Kubernetes would delete together with this Namespace or definition, although the set does not delete it. */
+function takenAlong(
+  set: ApprovedSet,
+  { request: { id }, situation: { catalogue, timeline } }: DeliveryContext,
+): string | undefined {
+  const contentOf = (one: string) =>
+    catalogue
+      .listing(one)
+      .find(({ objects, refusal }) => refusal === undefined && objects.has(one))
+      ?.objects.get(one);
+  const isInside = deletedTogetherWith(id, contentOf(id) ?? { digest: '', json: Buffer.from('{}') });
+  if (isInside === undefined) return undefined;
+  const isLasting = (other: string): boolean => {
+    const object = contentOf(other);
+    return object !== undefined && !isHook(object);
+  };
+  return [...timeline.claims]
+    .flatMap(([other, { digest }]) => (digest === GONE ? [] : [other]))
+    .find((other) => isInside(other) && !set.deletes.has(other) && isLasting(other));
+}
+
+const contentDenied = (id: string, inside: string) =>
+  denied('delete', {
+    message: `deleting ${id} would also delete ${inside}, and no record approves that`,
+    remedy: 'have its content deleted first, or list that too with countersign check --delete FILE',
+  });
+
 /** The set that dropped the object when it came into force, if its record still counts. A later set need not repeat that deletion. */
 function alreadyDropped({ request, situation }: DeliveryContext): RecordMatch | undefined {
   const claim = situation.timeline.claims.get(request.id);
@@ -92,7 +129,7 @@ function droppingSets({ request: { id }, situation, intent }: DeliveryContext) {
     .filter((set) => set.objects.has(id) && validityOf(set, id, situation, intent).is === 'in-force');
   const drops = (set: ApprovedSet): boolean =>
     !set.objects.has(id) &&
-    holders.some((holder) => replaces(set, holder) && mayFollow(set, holder, situation.timeline)) &&
+    holders.some((holder) => mayReplace(set, holder) && mayFollow(set, holder, situation.timeline)) &&
     droppedBy(set, replacedBy(set, situation), situation).includes(id);
   return situation.catalogue.sets.filter(drops).map((set) => {
     // A mistaken prune must not roll back to just any old set. So, outside a Helm rollback, a sender that may roll back can return only to
@@ -103,6 +140,12 @@ function droppingSets({ request: { id }, situation, intent }: DeliveryContext) {
     return { set, validity: validityOf(set, undefined, situation, { mayRollBack }) };
   });
 }
+
+/** A quick test before `replacedBy`. A rollback to or from a set of version 2 needs no objects in common. */
+const mayReplace = (set: ApprovedSet, holder: ApprovedSet): boolean =>
+  (set.heading ?? holder.heading) === undefined
+    ? replaces(set, holder)
+    : set.application === holder.application;
 
 /** A set in force drops only objects of earlier sets. It lacks the objects of later sets because they did not exist yet. */
 function mayFollow(set: ApprovedSet, holder: ApprovedSet, timeline: Timeline): boolean {

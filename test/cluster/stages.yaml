@@ -67,6 +67,21 @@ spec:
       - {name: {{ Quote .name }}, image: {{ Quote .image }}, ready: false, restartCount: 0, state: {terminated: {exitCode: 0, reason: Completed, finishedAt: {{ Quote Now }} } } }
       {{ end }}
 ---
+# The pod of a `helm test` succeeds at once.
+apiVersion: kwok.x-k8s.io/v1alpha1
+kind: Stage
+metadata: {name: pod-of-test-succeeds}
+spec:
+  resourceRef: {apiGroup: v1, kind: Pod}
+  selector:
+    matchExpressions:
+      - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
+      - {key: '.metadata.annotations["helm.sh/hook"]', operator: In, values: [test]}
+      - {key: .status.phase, operator: In, values: [Running]}
+  next:
+    statusTemplate: |
+      phase: Succeeded
+---
 # Finalizers stay, as with a kubelet: their owners remove them.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage

@@ -155,6 +155,7 @@ function compareWith(
         isNeutral(gap, object) ||
         (isSameVersion && isDropped(gap, expected.minor)) ||
         isOpenNamespace(gap) ||
+        isOwnName(gap, object) ||
         (shape === UNDEFINED_KIND && gap.approved === null && gap.given === undefined)
       ),
   );
@@ -178,6 +179,13 @@ const isEmpty = (value: unknown): boolean =>
 
 const isSecretValue = ({ steps, approved, given }: Gap): boolean =>
   steps.length === 2 && steps[0] === 'data' && approved !== undefined && given !== undefined;
+
+/** `helm --create-namespace` adds the label `name` to a Namespace. It only repeats the label that the API server sets. */
+const isOwnName = ({ steps, approved, given }: Gap, object: unknown): boolean =>
+  approved === undefined &&
+  pointerOf(steps) === '/metadata/labels/name' &&
+  kindNameOf(object) === 'Namespace' &&
+  given === textAt(object, 'metadata', 'name');
 
 /** The id of an object decides about its namespace. A manifest may leave it out, or state one that the server removes. */
 const isOpenNamespace = ({ steps, approved, given }: Gap): boolean =>

@@ -28,6 +28,8 @@ export interface Stage {
   readonly terminal: Terminal;
   /** Runs one check, with the tally of the part. */
   check(title: string, attempt: () => Promise<void>): Promise<void>;
+  /** Writes the Project again, with further keys in its environment. */
+  configure(keys: object): void;
   /** Replaces a text in a file of the clone. */
   edit(file: string, from: string, to: string): void;
   /** Commits the clone, has the objects that the flags name approved for that commit, and waits until the webhook knows them. */
@@ -53,12 +55,17 @@ export async function onStage(
     await createNamespace(cluster.access, 'shop');
     const { environments, deliverers } = parse(snippetOf(page, 'project'));
     const derived = [{ user: OPERATOR, kinds: ['ConfigMap', 'apps/Deployment'] }];
-    const scene = await startScene(cluster.access, directory, {
+    const options = {
       project: { deliverers, derived, ledger: { directory: join(directory, 'pipeline') } },
       environment: { ...environments[0], callers: 'any' },
-    });
+    };
+    const scene = await startScene(cluster.access, directory, options);
     try {
-      const stage = openStage(setting, cluster, scene, scriptOf(page));
+      const stage: Stage = {
+        ...openStage(setting, cluster, scene, scriptOf(page)),
+        configure: (keys) =>
+          scene.office.write({ ...options, environment: { ...options.environment, ...keys } }),
+      };
       stage.denials();
       await play(stage);
       await stage.check(`every block of ${page} has run`, async () =>
@@ -72,7 +79,12 @@ export async function onStage(
   }
 }
 
-function openStage(setting: PartSetting, cluster: WholeCluster, scene: Scene, script: Script): Stage {
+function openStage(
+  setting: PartSetting,
+  cluster: WholeCluster,
+  scene: Scene,
+  script: Script,
+): Omit<Stage, 'configure'> {
   const { office, settings, serve } = scene;
   const inClone = (file: string): string => join(office.folder, file);
   cpSync(CHART, inClone('deploy/chart'), { recursive: true });

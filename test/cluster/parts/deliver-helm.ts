@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { list } from '../api.ts';
 import { readAuditLog } from '../audit-log.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
+import { ordinaryCharts } from '../deliverers/ordinary-charts.ts';
 import { expectDenialsOnlyTo, expectExit, settingsOf, VALUES, WEB } from '../deliverers/shop.ts';
 import { onStage, type Stage } from '../deliverers/stage.ts';
 import type { PartSetting } from '../part.ts';
@@ -21,11 +22,14 @@ async function install(stage: Stage): Promise<void> {
     expectParts('helm', output, ['delivery.candidates', 'batch/Job/shop/web-migrate']);
     expectSame('denials', stage.denials(), ['deploy-job patch jobs/web-migrate']);
   });
-  await stage.check('--create-namespace is denied, although the namespace exists', async () => {
-    const output = await expectExit(stage, 'helm install other deploy/chart --create-namespace', 1);
-    expectParts('helm', output, ['delivery.candidates', '/Namespace//shop']);
-    expectSame('denials', stage.denials(), ['deploy-job patch namespaces/shop']);
-  });
+  await stage.check(
+    'without an approval, --create-namespace is denied, although the namespace exists',
+    async () => {
+      const output = await expectExit(stage, 'helm install other deploy/chart --create-namespace', 1);
+      expectParts('helm', output, ['delivery.candidates', '/Namespace//shop']);
+      expectSame('denials', stage.denials(), ['deploy-job patch namespaces/shop']);
+    },
+  );
   await stage.check('the approved chart is installed, and its hook runs and is deleted', async () => {
     await stage.script.run('release', stage.terminal);
     await waitUntilReady(stage.cluster.access, WEB, 2);
@@ -140,6 +144,6 @@ async function withHelm3(stage: Stage): Promise<void> {
 
 export function run(setting: PartSetting): Promise<void> {
   return onStage(setting, 'guides/delivery-tools.md#deliver-with-helm', async (stage) => {
-    for (const act of [install, upgrade, uninstall, withHelm3]) await act(stage);
+    for (const act of [install, upgrade, uninstall, withHelm3, ordinaryCharts]) await act(stage);
   });
 }

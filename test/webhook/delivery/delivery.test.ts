@@ -4,4 +4,7 @@ import './steps.ts';
 import './time.ts';
 import './ledger.ts';
 import './widening.ts';
+import './signed_deletes.ts';
+import './charts.ts';
+import './server_facts.ts';
 import './on_call.ts';

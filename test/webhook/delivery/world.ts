@@ -2,14 +2,17 @@
 // The delivery check with real bundles and Kubernetes' own defaults, but with a clock, a ledger and a cluster that are plain values.
 import { afterAll } from '@jest/globals';
 import type { Environment, Project } from '../../../engine/config/project.ts';
+import { derive, type StoredObjects } from '../../../engine/delivery/actor/derive/index.ts';
 import type { Order } from '../../../engine/delivery/bundle/set.ts';
 import { expectObjects } from '../../../engine/delivery/compare/index.ts';
 import type { Delivery } from '../../../engine/delivery/outcome.ts';
+import type { Situation } from '../../../engine/delivery/situation.ts';
 import { APPLIED_TYPE } from '../../../engine/delivery/timeline/applied.ts';
+import { heldSetsOf } from '../../../engine/delivery/timeline/removals.ts';
 import { readEvents } from '../../../engine/delivery/timeline/statements.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { findInstallation } from '../../../project/installation.ts';
-import { openDerivation } from '../../../webhook/admission/owners/index.ts';
+import { type Derivations, openDerivation } from '../../../webhook/admission/owners/index.ts';
 import { parseReview } from '../../../webhook/admission/review.ts';
 import { openCatalogues } from '../../../webhook/delivery/catalogues.ts';
 import { checkAdmissionDelivery } from '../../../webhook/delivery/deliver.ts';
@@ -50,12 +53,21 @@ export interface Asking {
 export interface WorldOptions {
   readonly environment?: Partial<Environment>;
   readonly project?: Partial<Project>;
+  /** The objects that the webhook reads in order to check a derived write. Without them, it has no connection. */
+  readonly owners?: StoredObjects;
 }
+
+const derivationWith = (owners: StoredObjects | undefined): Pick<Derivations, 'evaluate'> =>
+  owners === undefined
+    ? openDerivation({ api: undefined, log: () => undefined })
+    : { evaluate: (request, settings) => derive(request, settings, owners) };
 
 const DELIVERERS = [
   { name: 'ci', users: ['ci'], tools: ['helm'] },
   { name: 'gitops', users: ['gitops'], tools: ['flux'], rollback: true },
 ] as const;
+
+const noServerFacts = (): Pick<Situation, 'staleSource' | 'account'> => ({});
 
 const idOf = ({ apiVersion, kind, metadata }: Thing): string => `${apiVersion}/${kind}/${metadata.name}`;
 
@@ -89,6 +101,7 @@ export async function openWorld(options: WorldOptions = {}) {
     stored: new Map<string, object>(),
     ledger: [] as string[],
     isLedgerDown: false,
+    server: noServerFacts(),
   };
   const now = (): Date => world.time;
   const catalogues = openCatalogues(toolchain);
@@ -119,6 +132,7 @@ export async function openWorld(options: WorldOptions = {}) {
       journal,
       catalogues,
       cluster: () => ({ uid }),
+      server: () => world.server,
       record,
       share,
       log,
@@ -128,7 +142,7 @@ export async function openWorld(options: WorldOptions = {}) {
     await journal.catchUp();
     const frame = {
       ...{ protection, timekeeper, catchUp: journal.catchUp, definitions: undefined },
-      derivation: openDerivation({ api: undefined, log }),
+      derivation: derivationWith(options.owners),
       ...{ sourcesAge: () => 'read 1 s ago', kindOf: () => undefined, place: async () => undefined },
     };
 
@@ -176,6 +190,7 @@ export async function openWorld(options: WorldOptions = {}) {
 
     return {
       beginApply,
+      heldSets: () => heldSetsOf(timekeeper.situationOf(environment, protection)),
       apply: async (thing: Thing, asking?: Asking) => (await beginApply(thing, asking))(),
       remove: async (thing: Thing, asking: Asking = {}) => {
         const oldObject = world.stored.get(idOf(thing)) ?? thing;

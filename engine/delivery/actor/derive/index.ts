@@ -4,6 +4,7 @@
 // - derive.ts is the entry, and result.ts has the shared types.
 // - controllers.ts evaluates Kubernetes' own writes against the table in writes.ts. proofs.ts looks up their owners.
 // - operators.ts evaluates the operators that the Project declares under `derived`.
+// - hooks.ts evaluates the writes of an approved hook while it runs.
 export { type DerivationSettings, derive } from './derive.ts';
 export { ownerClaimsOf } from './operators.ts';
 export type { Derivation, LookupFailure, ObjectLookup, StoredObjects } from './result.ts';

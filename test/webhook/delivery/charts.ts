@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// The requests of ordinary charts that match no approved object: Helm's Namespace, the writes of hooks, and deletions for immutable fields.
+import { describe, expect, it } from '@jest/globals';
+import type { StoredObjects } from '../../../engine/delivery/actor/derive/index.ts';
+import type { JsonObject } from '../../../engine/manifest/index.ts';
+import { config, job, secret, web } from './things.ts';
+import { openWorld, rulesOf, type Thing } from './world.ts';
+
+const namespace = (labels: JsonObject): Thing => ({
+  ...{ apiVersion: 'v1', kind: 'Namespace', spec: { finalizers: ['kubernetes'] } },
+  metadata: { name: 'shop', labels },
+});
+
+describe('the Namespace of helm --create-namespace', () => {
+  it('passes only bare, from Helm, and for the objects of an approved set', async () => {
+    const world = await openWorld();
+    const ask = async (labels: JsonObject, user = 'ci') =>
+      rulesOf(await world.apply(namespace(labels), { user, dryRun: true }))[0];
+    const unapproved = await ask({ name: 'shop' });
+    const set = await world.publish([web()]);
+    const answers = [
+      await ask({ name: 'shop' }),
+      await ask({ name: 'shop', a: 'b' }),
+      await ask({ name: 'a' }),
+    ];
+    const stranger = await ask({ name: 'shop' }, 'eve');
+    await world.change(set, { revoked: { message: 'revoked' } });
+    expect([unapproved, ...answers, stranger, await ask({ name: 'shop' })]).toEqual([
+      ...['candidates', 'helm-namespace', 'candidates', 'candidates', 'candidates', 'candidates'],
+    ]);
+  });
+
+  it('does not take the place of an approved Namespace, but may add its name to it', async () => {
+    const world = await openWorld();
+    await world.publish([namespace({ tier: 'a' }), web()]);
+    const apply = async (labels: JsonObject) => rulesOf(await world.apply(namespace(labels)))[0];
+    expect([
+      await apply({ name: 'shop' }),
+      await apply({ tier: 'a' }),
+      await apply({ tier: 'a', name: 'other' }),
+      await apply({ tier: 'a', name: 'shop' }),
+    ]).toEqual(['content', 'approved', 'content', 'approved']);
+  });
+});
+
+describe('a deletion in order to change an immutable field', () => {
+  const selected = (kind: string, app: string, spec: JsonObject = {}): Thing => ({
+    ...web('1', { spec: { selector: { matchLabels: { app } }, ...spec } }),
+    kind,
+  });
+  const pruning = { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } };
+  const claim = (storageClassName: string): Thing => ({
+    ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data', namespace: 'shop' } },
+    spec: { storageClassName },
+  });
+  const sealed = (value: string): Thing => ({ ...config('a', value), immutable: true });
+
+  it.each<[string, string, Thing, Thing]>([
+    ['a selector', 'replaceable', selected('Deployment', 'a'), selected('Deployment', 'b')],
+    ['a StatefulSet', 'replaceable', selected('StatefulSet', 'a'), selected('StatefulSet', 'b')],
+    ['an immutable ConfigMap', 'replaceable', sealed('1'), sealed('2')],
+    ['the type of a Secret', 'replaceable', secret({ a: '' }), secret({ a: '' }, 'example.com/a')],
+    ['an image', 'delete', web('1'), web('2')],
+    ['another ConfigMap', 'delete', config('a', '1'), config('a', '2')],
+    ['a claim', 'delete', claim('a'), claim('b')],
+    [
+      'an owner of claims',
+      'delete',
+      selected('StatefulSet', 'a', pruning),
+      selected('StatefulSet', 'b', pruning),
+    ],
+  ])('for %s gives %s', async (_what, rule, before, after) => {
+    const world = await openWorld();
+    await world.deploy([before]);
+    await world.publish([after]);
+    expect(rulesOf(await world.remove(before))).toEqual([rule]);
+  });
+
+  it('is denied for a version that is revoked or superseded', async () => {
+    const world = await openWorld();
+    const [a, b] = [selected('Deployment', 'a'), selected('Deployment', 'b')];
+    await world.deploy([a]);
+    await world.deploy([b]);
+    await world.change(await world.publish([selected('Deployment', 'c')]), {
+      revoked: { message: 'revoked' },
+    });
+    expect(rulesOf(await world.remove(b, { user: 'gitops' }))).toEqual(['delete']);
+  });
+});
+
+describe('a Secret from the service account of an approved hook', () => {
+  const HOOK = { annotations: { 'helm.sh/hook': 'pre-install' } };
+  const user = 'system:serviceaccount:shop:default';
+
+  it('passes only as a new, plain Secret, while the hook runs as it was approved', async () => {
+    let running: JsonObject[] = [];
+    const owners: StoredObjects = { watched: () => [], read: async () => ({ objects: running }) };
+    const world = await openWorld({ owners });
+    const set = await world.publish([job('1', HOOK), secret({ b: '' }, 'Opaque', 'approved')]);
+    const plain = secret({ a: '' });
+    const ask = async (hook: JsonObject | undefined, thing = plain, sender = user) => {
+      running = hook === undefined ? [] : [hook];
+      const [first] = (await world.apply(thing, { user: sender, dryRun: true })).findings;
+      return first?.rule === 'delivery.derived' ? first.message : first?.rule;
+    };
+    const ended = { ...job('1', HOOK), status: { conditions: [{ type: 'Complete', status: 'True' }] } };
+    const NOT_RUNNING = 'this service account may write only while its hook Job "migrate" runs';
+    expect({
+      runs: await ask(job('1', HOOK)),
+      absent: await ask(undefined),
+      ended: await ask(ended),
+      changed: await ask(job('2', HOOK)),
+      stranger: await ask(job('1', HOOK), plain, 'system:serviceaccount:shop:web'),
+      token: await ask(job('1', HOOK), secret({}, 'kubernetes.io/service-account-token')),
+      approved: await ask(job('1', HOOK), secret({ a: '' }, 'Opaque', 'approved')),
+      configMap: await ask(job('1', HOOK), config('a')),
+      update: await world.plant(plain).then(() => ask(job('1', HOOK), secret({ a: 'AA==' }))),
+      revoked: await world
+        .change(set, { revoked: { message: 'revoked' } })
+        .then(() => ask(job('1', HOOK), secret({ a: '' }, 'Opaque', 'other'))),
+    }).toEqual({
+      runs: 'no record is needed: the approved hook Job "migrate" makes this write',
+      absent: NOT_RUNNING,
+      ended: NOT_RUNNING,
+      changed: 'the running Job "migrate" differs from the approved hook',
+      stranger: 'delivery.candidates',
+      token: 'a hook may not create a Secret of type "kubernetes.io/service-account-token"',
+      approved: 'delivery.secret',
+      configMap: 'delivery.candidates',
+      update: 'delivery.candidates',
+      revoked: 'delivery.candidates',
+    });
+  });
+
+  it('is denied if the webhook cannot see that the hook runs', async () => {
+    const world = await openWorld();
+    await world.deploy([job('1', HOOK)]);
+    const { findings } = await world.apply(secret({ a: '' }), { user });
+    expect(findings.map(({ result, message }) => [result, message])).toEqual([
+      ['fail', 'Job "migrate" cannot be read: the server has no connection to the cluster'],
+    ]);
+  });
+});
