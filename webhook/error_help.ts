@@ -60,8 +60,9 @@ export const WEBHOOK_HELP = {
     fix: 'Retry after a second. If this recurs, add replicas.',
   },
   CALLER_REFUSED: {
-    cause: "The caller's id token is missing, invalid or already used.",
-    fix: "Pass a fresh `--id-token` for each check. The server's `issuers` must list its issuer and audience.",
+    cause:
+      "The caller's id token is missing, invalid or already used. For `/v1/admit`, its client certificate is missing or refused.",
+    fix: "Pass a fresh `--id-token` for each check. The server's `issuers` must list its issuer and audience. With `--client-ca`, the API server must send its certificate.",
   },
   REQUEST_ENVIRONMENT: {
     cause: 'The server has no such environment, or no Project.',

@@ -27,6 +27,7 @@ export { type AdoptedObjects, openAdoption } from './delivery/adoption/running.t
 export { type Diagnosis, examineBypasses, examineCluster } from './doctor/index.ts';
 export { WebhookError } from './error.ts';
 export * from './registration/index.ts';
+export { certificatesIn } from './server/connections/clients.ts';
 export { type OpenWebhook, openWebhook } from './server/open.ts';
 export { type PolicySettings, policyLoader } from './server/policies/load.ts';
 export type { LoadingReports } from './server/policies/serving.ts';

@@ -151,7 +151,7 @@ export async function registrationOf(args: Args): Promise<RegistrationSettings |
 /** The flags that change nothing in the printed configuration. They are allowed, so that the server's command line can be used as it is. */
 export const NOT_PRINTED: ReadonlySet<string> = new Set([
   ...['listen', 'refresh', 'follow', 'key', 'metrics-token-file', 'threads', 'readers', 'drain-delay'],
-  ...['register', 'ca-overlap', 'ledger', 'publish', 'warn'],
+  ...['register', 'ca-overlap', 'ledger', 'publish', 'warn', 'client-ca', 'client-name'],
   ...['publish-every', 'key-password-file', 'audit-every', 'audit-without'],
   ...['ui-listen', 'ui-url', 'ui-cert', 'ui-key', 'ui-behind-proxy', 'ui-secret-file'],
 ]);

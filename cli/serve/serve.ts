@@ -27,6 +27,7 @@ import { ledgerFromFlags } from '../ledger/locate.ts';
 import { withProgress } from '../output/progress.ts';
 import { openKey } from '../sign/key.ts';
 import { AUDIT_FLAGS, auditOf } from './audit.ts';
+import { CLIENT_FLAGS, clientsOf } from './clients.ts';
 import { CONNECTION_FLAGS, connectionOf } from './cluster.ts';
 import {
   DEFAULT_LISTEN,
@@ -101,6 +102,7 @@ export const serve: Command = {
       value: 'FILE',
       help: 'file with the bearer token that /metrics requires (default: no token, and only callers on this machine)',
     },
+    ...CLIENT_FLAGS,
     threads: {
       value: 'N',
       help: `threads that evaluate large and slow requests (default: one fewer than processors, at least 1 and at most ${DEFAULT_THREADS}); each loads the policies`,
@@ -189,6 +191,7 @@ async function startAndWait(
     host,
     port,
     ...serverOptions(args, host),
+    clients: await clientsOf(args),
     memory: io.memory ?? 0,
     policies: withReleasedProject(
       policySettings(args, { installation, hasProject: found !== undefined }, io),

@@ -54,8 +54,15 @@ function classifyRefusal(message: string, quotedName: string, namespace: string)
   const reason = message.replace(/^.*?HTTP \d+: "(.*)"$/, '$1').replaceAll('\\"', '"');
   const wayOut =
     'read the log and /readyz of the server; docs/operate/recovery.md#everything-is-denied says how to switch the webhook off';
+  // The API server words HTTP 401 like this, which is the answer of a server with --client-ca.
+  const lacksCertificate = reason.includes('provide credentials');
   if (reason.includes(`failed calling webhook ${quotedName}`))
-    return fail(`every evaluated request is refused: ${reason}`, wayOut);
+    return fail(
+      `every evaluated request is refused: ${reason}`,
+      lacksCertificate
+        ? `the API server must send a client certificate that --client-ca and --client-name accept; ${wayOut}`
+        : wayOut,
+    );
   // The client drops a long reason from its error, which leaves only the status. Only a denial with many findings is that long.
   if (message.endsWith('HTTP 403')) return answered(namespace);
   if (!reason.includes(`admission webhook ${quotedName}`))

@@ -13,7 +13,8 @@ import type { PolicySettings } from './policies/load.ts';
 import type { LoadingReports, ServingPolicies } from './policies/serving.ts';
 import type { ServerOptions } from './server.ts';
 
-export interface WebhookSettings extends Pick<ServerOptions, 'host' | 'port' | 'limits' | 'memory'> {
+export interface WebhookSettings
+  extends Pick<ServerOptions, 'host' | 'port' | 'limits' | 'memory' | 'clients'> {
   readonly metricsToken?: string;
   readonly policies: PolicySettings;
   readonly project: Project | undefined;

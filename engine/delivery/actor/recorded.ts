@@ -15,7 +15,7 @@ export type RecordedActor = Partial<
 
 /**
  * An actor for a record. `class` follows from the user alone, and the delivery check may replace it. The trust is `asserted` (not proved),
- * because the user name comes from the API server, which the webhook does not authenticate.
+ * because the user name comes from the API server, which the webhook cannot check.
  */
 export function recordedActor({ type, id, person, gitlab, tool, source, deliverers }: Actor): RecordedActor {
   const isKubernetes = type === 'controller' || type === 'node';

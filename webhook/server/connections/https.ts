@@ -4,11 +4,14 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo, Server as NetServer } from 'node:net';
 import { WebhookError } from '../../error.ts';
 import type { Limits } from '../../http/limits.ts';
+import type { ClientTrust } from './clients.ts';
 
 /** The server's key and certificate in PEM. */
 export interface TlsIdentity {
   readonly key: string;
   readonly cert: string;
+  /** Set if admissions require a client certificate. */
+  readonly clients?: ClientTrust | undefined;
 }
 
 const MIN_VERSION = 'TLSv1.2';
@@ -21,6 +24,8 @@ export function httpsServer(tls: TlsIdentity, limits: Limits): Server {
     server = createServer({
       key: tls.key,
       cert: tls.cert,
+      // The handshake refuses nobody. clients.ts refuses the admissions of a caller without a valid certificate.
+      ...(tls.clients && { ca: tls.clients.ca, requestCert: true, rejectUnauthorized: false }),
       minVersion: MIN_VERSION,
       handshakeTimeout: limits.handshakeTimeoutMs,
       maxHeaderSize: limits.maxHeaderBytes,
@@ -41,9 +46,9 @@ export function httpsServer(tls: TlsIdentity, limits: Limits): Server {
   return server;
 }
 
-/** Replaces the certificate for new connections. */
-export function replaceCertificate(server: Server, { key, cert }: TlsIdentity): void {
-  server.setSecureContext({ key, cert, minVersion: MIN_VERSION });
+/** Replaces the certificate and the clients' CAs for new connections. */
+export function replaceCertificate(server: Server, { key, cert, clients }: TlsIdentity): void {
+  server.setSecureContext({ key, cert, ...(clients && { ca: clients.ca }), minVersion: MIN_VERSION });
 }
 
 /**

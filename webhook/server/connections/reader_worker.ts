@@ -15,6 +15,7 @@ import { packError, unpackError } from '../../admission/packed_error.ts';
 import { handleClientErrors } from '../../http/reply.ts';
 import { inBatches } from '../../http/turn.ts';
 import { startWarming } from '../warming.ts';
+import { openClientGuard } from './clients.ts';
 import { httpsServer, replaceCertificate } from './https.ts';
 import type {
   FromReader,
@@ -46,10 +47,12 @@ const answering: AdmissionResponder = {
 };
 
 const server = httpsServer(tls, limits);
+const mayAdmit = openClientGuard(tls.clients, answering.refused);
 const traffic = trackTraffic(server);
 handleClientErrors(server, (event) => sendToMain({ event }));
 server.on('request', (request, response) => {
-  if (isAdmission(request)) return void serveAdmission(request, response, answering);
+  if (isAdmission(request))
+    return void (mayAdmit(request, response) && serveAdmission(request, response, answering));
   relayInTurn(request, response, () => {
     const { port1, port2 } = new MessageChannel();
     sendToMain({ relayed: port2, remoteAddress: request.socket.remoteAddress }, port2);
