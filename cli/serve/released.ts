@@ -85,16 +85,25 @@ export async function openReleased(
       error instanceof EngineError || error instanceof AttestError ? followed.lastGood() : undefined;
     if (good === undefined || !(error instanceof Error)) throw error;
     hostOf(io).warn(`the last good Project stays in use: ${error.message}`);
-    return serveReleases(good, followed, io);
+    return serveReleases(good, followed, io, error.message);
   }
 }
 
 /** The log warns once a day during the last 30 days before a release expires. */
 const WARN_MS = 30 * 86_400_000;
 
-/** Starts with the release `first`. The policies load from `current`, which each refresh replaces with the newest release. */
-function serveReleases(first: ReleasedProject, followed: FollowedProject, io: Io): ServedProject {
+/**
+ * Starts with the release `first`. The policies load from `current`, which each refresh replaces with the newest release.
+ * @param failure why the newest release cannot be used, if `first` is an earlier one
+ */
+function serveReleases(
+  first: ReleasedProject,
+  followed: FollowedProject,
+  io: Io,
+  failure?: string,
+): ServedProject {
   const log = logOf(io);
+  let firstFailure = failure;
   let current = first;
   let lastLogged = '';
   /** Stores the current release as the last good one, and logs it if it is new or expires soon. */
@@ -119,6 +128,7 @@ function serveReleases(first: ReleasedProject, followed: FollowedProject, io: Io
       if (good !== undefined && good.file !== current.file) {
         hostOf(io).warn('the last good Project stays in use: the newest one cannot be loaded');
         current = good;
+        firstFailure = 'the policies of the newest release cannot be loaded';
         policies = await load();
       }
       if (policies.notReady().length === 0) used();
@@ -132,7 +142,7 @@ function serveReleases(first: ReleasedProject, followed: FollowedProject, io: Io
         await refresh.run();
         used();
       };
-      return { ...policies, refresh: { ...refresh, run } };
+      return { ...policies, refresh: { ...refresh, run, firstFailure } };
     },
   };
 }

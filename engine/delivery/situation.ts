@@ -4,6 +4,7 @@
 import type { Environment } from '../config/project.ts';
 import type { Refusal } from './bundle/set.ts';
 import type { Catalogue } from './catalogue.ts';
+import type { ServerAccount } from './reader.ts';
 import type { Timeline } from './timeline/timeline.ts';
 
 /** Everything that is known about one protected environment at one moment. */
@@ -14,6 +15,10 @@ export interface Situation {
   readonly now: Date;
   /** Set if no record counts at present: the timeline could not be read, or the Project's `clusters` lack this cluster. */
   readonly outage?: Refusal | undefined;
+  /** Set while a record source has failed for too long. It could hold a revocation, so no new set starts. */
+  readonly staleSource?: Refusal | undefined;
+  /** The service account of the webhook. Undefined if the server has no connection to its cluster. */
+  readonly account?: ServerAccount | undefined;
 }
 
 /** The application name that marks the sets from `countersign adopt`, which describe what already runs. */

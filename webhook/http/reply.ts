@@ -32,9 +32,16 @@ const HINTS: Readonly<Partial<Record<RequestErrorCode, string>>> = {
   REQUEST_SHAPE: 'docs/reference/webhook.md describes the request',
 };
 
+/** The field `warnings` of an answer to a job. It is absent if there are none. */
+export const warningsField = (warnings: readonly string[] = []): { warnings?: readonly string[] } =>
+  warnings.length === 0 ? {} : { warnings };
+
 /** The JSON body for an error. */
-function errorJson({ code, message, hint = HINTS[code] }: WebhookError<RequestErrorCode>): string {
-  return JSON.stringify({ error: { code, message, ...(hint ? { hint } : {}) } });
+function errorJson(
+  { code, message, hint = HINTS[code] }: WebhookError<RequestErrorCode>,
+  warnings?: readonly string[],
+): string {
+  return JSON.stringify({ error: { code, message, ...(hint ? { hint } : {}) }, ...warningsField(warnings) });
 }
 
 /** Whether an error turns a request away before any decision, as for a malformed body or a refused caller. It gets an HTTP error status. */
@@ -50,11 +57,12 @@ export function refuse(
   request: IncomingMessage,
   response: ServerResponse,
   error: WebhookError<RequestErrorCode>,
+  warnings?: readonly string[],
 ): void {
   const { code } = error;
   if (code === 'REQUEST_METHOD') response.setHeader('allow', 'POST');
   if (code === 'SERVER_MEMORY') response.setHeader('retry-after', '1');
-  const json = errorJson(error);
+  const json = errorJson(error, warnings);
   // Nothing is left to read, or the connection stays open, so the answer can end at once.
   if (request.complete || response.shouldKeepAlive) {
     sendJson(response, REQUEST_STATUS[code], json);

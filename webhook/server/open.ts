@@ -129,6 +129,8 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     host,
     port: settings.port,
     renew: registration.certify,
+    clients: settings.clients,
+    staleSource: deliveries.staleSource,
     tls: { key: certificate.key, cert: certificate.cert, caCert: certificate.caCert },
     onCertificate: (tls) => {
       latest.tls = tls;
@@ -150,7 +152,13 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     ...(policies.refresh === undefined ? {} : { refresh: policies.refresh }),
     record: (statement, storedInput) => storeInputAndRecord(statement, storedInput, { recording, keeper }),
     recordLater: (statement, storedInput) => void coverage.recordLater(statement, storedInput),
-    checks: checks.service({ place: ledger, recording, keeper, published: deliveries.published }),
+    checks: checks.service({
+      place: ledger,
+      recording,
+      keeper,
+      heldSets: deliveries.heldSets,
+      published: deliveries.published,
+    }),
     applied: { place: ledger, api: connection?.api },
     readers,
     isWarm: warming.isWarm,

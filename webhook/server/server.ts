@@ -4,7 +4,8 @@
 
 import type { LedgerGrowth } from '../../attest/index.ts';
 import { waitAtMost } from '../../base/async.ts';
-import { failureOf } from '../../base/error.ts';
+import { failureOf, messageOf } from '../../base/error.ts';
+import type { Refusal } from '../../engine/delivery/bundle/set.ts';
 import { openAdmissionEndpoint } from '../admission/endpoint.ts';
 import { isAdmission } from '../admission/exchange.ts';
 import type { AdmissionSteps } from '../admission/handler.ts';
@@ -18,11 +19,13 @@ import { failureEvent, type Log, policiesEvent } from '../observability/log.ts';
 import { type Metrics, openMetrics } from '../observability/metrics.ts';
 import { openRecent } from '../observability/recent.ts';
 import { readGauges, type Vitals } from '../observability/vitals.ts';
+import { type ClientTrust, openClientGuard } from './connections/clients.ts';
 import { httpsServer, listen, replaceCertificate, type TlsIdentity } from './connections/https.ts';
 import type { Readers } from './connections/readers.ts';
 import { trackTraffic } from './connections/traffic.ts';
 import { type MonitoringSettings, type ServerMonitor, startMonitoring } from './monitoring/monitoring.ts';
 import { createRoutes } from './routes.ts';
+import { jobWarnings } from './warnings.ts';
 
 /** A certificate with its key. `caCert` (PEM, one or more CAs) is for readiness, and for the metric about its expiry. */
 type ServedIdentity = TlsIdentity & { readonly caCert?: string };
@@ -36,12 +39,18 @@ export interface ServerOptions extends AdmissionSteps {
   readonly tls: ServedIdentity;
   /** Returns the current certificate. Called at intervals while the server runs. */
   readonly renew?: () => Promise<ServedIdentity>;
+  /** Reads which client certificates `/v1/admit` requires. Called at intervals. Absent: it requires none. */
+  readonly clients?: (() => ClientTrust) | undefined;
+  /** Why no new set may start, for the answers to jobs. */
+  readonly staleSource?: () => Refusal | undefined;
   /** Reloads the policies at intervals. If a reload fails, the previous policies remain in use. */
   readonly refresh?: {
     readonly intervalMs: number;
     readonly run: () => Promise<void>;
     /** Whether an earlier load succeeded. */
     readonly hasGood: () => boolean;
+    /** Set if the server starts with an earlier Project: why the newest one could not be loaded. */
+    readonly firstFailure?: string | undefined;
   };
   /** Whether the server has reached its normal speed. Until then /readyz fails, but requests are answered. */
   readonly isWarm?: () => boolean;
@@ -103,7 +112,11 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     refresh: undefined,
   };
   const recent = openRecent();
-  let refreshFailure: string | undefined;
+  let refreshFailure = o.refresh?.firstFailure;
+  // Only a server that has loaded a Project has rules for callers.
+  const projectFailure = (): string | undefined => o.checks?.callerRules() && refreshFailure;
+  const warnings = jobWarnings(projectFailure, () => o.staleSource?.());
+  gauges.publish('project_load_failed', () => Number(projectFailure() !== undefined));
   let monitoring: ServerMonitor | undefined;
   // The reasons why `/readyz` fails, apart from the probes of the storage (`troubles`). Those count only while the replica is withdrawn.
   const notStarted = (): readonly string[] => [
@@ -141,12 +154,14 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     now: o.now,
     newId: o.newId,
     pageOf: o.pageOf,
+    warnings,
   });
   const applied =
     o.applied &&
     openAppliedEndpoint({
       ...o.applied,
       callerRules: () => o.checks?.callerRules(),
+      warnings,
       limits,
       log: o.log,
       now: o.now,
@@ -159,19 +174,23 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     troubles,
     ...(metricsToken ? { metricsToken } : {}),
   });
-  const server = httpsServer(o.tls, limits);
+  let clients = o.clients?.();
+  let clientsFailure: string | undefined;
+  const server = httpsServer({ ...o.tls, clients }, limits);
+  const mayAdmit = openClientGuard(clients, endpoint.refused);
   // For a given time, the reasons why callers would refuse the certificate. Empty while it is valid.
   let invalidity = invalidityOf(o.tls);
   handleClientErrors(server, o.log);
   const traffic = trackTraffic(server);
   server.on('request', (request, response) => {
-    if (isAdmission(request)) endpoint.handle(request, response);
-    else if (CHECK_PATH.test(request.url ?? '')) checks.handle(request, response);
+    if (isAdmission(request)) {
+      if (mayAdmit(request, response)) endpoint.handle(request, response);
+    } else if (CHECK_PATH.test(request.url ?? '')) checks.handle(request, response);
     else if (applied && APPLIED_PATH.test(request.url ?? '')) applied.handle(request, response);
     else routes(request, response);
   });
   const port = await listen(server, o.host, o.port);
-  o.readers?.share({ server, endpoint, tls: o.tls, limits, log: o.log });
+  o.readers?.share({ server, endpoint, tls: { ...o.tls, clients }, limits, log: o.log });
   // For example, no file descriptor is left for a connection. That caller is refused, and the server continues.
   server.on('error', (error) => o.log(failureEvent(error, {})));
   const url = `https://${o.host.includes(':') ? `[${o.host}]` : o.host}:${port}`;
@@ -191,17 +210,20 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   }
   const useCertificate = (tls: ServedIdentity): void => {
     const { key, cert } = tls;
-    replaceCertificate(server, { key, cert });
+    replaceCertificate(server, { key, cert, clients });
     current = tls;
     invalidity = invalidityOf(tls);
-    o.readers?.useCertificate({ key, cert });
+    o.readers?.useCertificate({ key, cert, clients });
     monitoring?.useCertificate(tls);
     o.onCertificate?.({ key, cert });
     o.log({ level: 'info', event: 'certificate' });
   };
   const renewal = setInterval(() => void renew(), limits.renewIntervalMs).unref();
   // If the system clock jumps, the certificate may be invalid long before its renewal is due. It is then renewed at once.
-  const watching = setInterval(() => invalidity(o.now()).length > 0 && void renew(), CLOCK_CHECK_MS).unref();
+  const watching = setInterval(() => {
+    if (invalidity(o.now()).length > 0) void renew();
+    rereadClients();
+  }, CLOCK_CHECK_MS).unref();
   const refreshing = setInterval(
     () => void refresh(),
     o.refresh?.intervalMs ?? limits.renewIntervalMs,
@@ -241,6 +263,21 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
         useCertificate(tls);
     } catch (error) {
       o.log(failureEvent(error, {}));
+    }
+  }
+
+  /** Puts a changed file of `--client-ca` into use. If the file is missing or damaged, the previous CAs stay in use. */
+  function rereadClients(): void {
+    try {
+      const next = o.clients?.();
+      clientsFailure = undefined;
+      if (next?.ca === clients?.ca) return;
+      clients = next;
+      useCertificate(current);
+    } catch (error) {
+      const message = `the previous client CAs stay in use: ${messageOf(error)}`;
+      if (message !== clientsFailure) o.log({ level: 'warn', event: 'certificate', message });
+      clientsFailure = message;
     }
   }
 

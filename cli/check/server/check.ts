@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import { isAbsolute } from 'node:path';
 import { parseTrust, type Trust } from '../../../attest/index.ts';
 import { oneLine } from '../../../base/escape/log.ts';
+import { RELOAD_PROJECT } from '../../../engine/config/out_of_date.ts';
 import type { Project } from '../../../engine/config/project.ts';
 import { type ChangeFiles, changeFilesOf, refuseUnbundled } from '../../../engine/delivery/bundle/files.ts';
 import type { ChangeMetadata } from '../../../engine/evaluate/metadata.ts';
@@ -40,6 +41,7 @@ import { withProgress } from '../../output/progress.ts';
 import { type ReportTarget, reserveReportSpace, writeReports } from '../../output/report.ts';
 import type { SkippedCounts } from '../../output/skipped.ts';
 import type { ChangeBundleOutput } from '../bundle.ts';
+import { noteVersion2 } from '../change.ts';
 import { serverExplanation } from '../explanation.ts';
 import { postCheck, serverOf } from './client.ts';
 import { type VerifiedCheckResponse, verifyCheckResponse } from './response.ts';
@@ -104,6 +106,7 @@ async function checkWith(
       host: server.url.host,
       environment,
       set,
+      stated,
       since,
       until: io.now(),
       trust,
@@ -112,7 +115,10 @@ async function checkWith(
   });
   const response = await asking.finally(room.drop);
   if (trust === undefined) io.err("note: the record's signature was not verified (--unverified)\n");
+  for (const warning of response.warnings) io.err(`warning: ${warning}\n`);
+  noteVersion2(response.set, set, io);
   reportBreakGlass(response.decision, io);
+  noteOtherProject(response.decision, found?.project, io);
   bundle?.put(bundleOf(response, read));
   const explanation = serverExplanation(response, args, installation);
   const layout = layoutOf(args, nextSteps(args, undefined, explanation));
@@ -129,6 +135,14 @@ async function checkWith(
   if (exit === 1 && response.decision.verdict === 'allow')
     io.err('note: allowed with warnings; exit code 1, as --fail-on warn says\n');
   return exit;
+}
+
+/** A denial may come from a Project that lacks the job's newest settings, people or keys. Only the job can see both. */
+function noteOtherProject({ verdict, projectDigest }: Decision, own: Project | undefined, io: Io): void {
+  if (verdict === 'allow' || own === undefined || (projectDigest ?? own.digest) === own.digest) return;
+  io.err(
+    `note: the server decided under another Project (sha256:${projectDigest}) than this job has; if the job's is newer, the server's Project is out of date\nhint: ${RELOAD_PROJECT}\n`,
+  );
 }
 
 interface SetReadOptions {
@@ -298,8 +312,8 @@ function requestOf(
 }
 
 function bundleOf(
-  { decision, record, statements }: VerifiedCheckResponse,
-  { set, placed }: ReadSet,
+  { decision, record, statements, set }: VerifiedCheckResponse,
+  { placed }: ReadSet,
 ): ChangeFiles | undefined {
   if (decision.verdict !== 'allow') return undefined;
   const bytes = Buffer.from(`${JSON.stringify(record)}\n`);
@@ -330,7 +344,7 @@ async function withRecordFiles(
       listing.hold(Buffer.byteLength(set.listing));
       const response = await ask();
       record.write(`${JSON.stringify(response.record)}\n`);
-      listing.write(set.listing);
+      listing.write(response.set.listing);
       io.err(`note: recorded ${response.decision.verdict} in ${oneLine(file)}\n`);
       return response;
     } finally {

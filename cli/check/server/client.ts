@@ -3,7 +3,8 @@
 
 import { AttestError } from '../../../attest/error.ts';
 import { type HttpResponse, send } from '../../../attest/oci/http.ts';
-import { at } from '../../../base/json/fields.ts';
+import { oneLine } from '../../../base/escape/log.ts';
+import { at, textsAt } from '../../../base/json/fields.ts';
 import { parseStrict } from '../../../base/json/strict.ts';
 import { MIB } from '../../../base/units.ts';
 import { EngineError } from '../../../engine/index.ts';
@@ -81,6 +82,8 @@ export async function postCheck(request: object, call: CheckCall): Promise<Uint8
   url.searchParams.set('environment', environment);
   // Earlier servers have no rules for files. They ignore this parameter, but would refuse a new field of the body.
   for (const type of call.unsent ?? []) url.searchParams.append('unsent', type);
+  // Earlier servers ignore this one too, and answer with a set of version 1.
+  url.searchParams.set('set', '2');
   return callServer({ ...call, url }, 'decision', body);
 }
 
@@ -131,9 +134,16 @@ async function sendCall(
   }
 }
 
+/** The warnings of a server's answer, ready to print. No signature covers them, so they are escaped and cut. */
+export const warningsIn = (answer: unknown): readonly string[] =>
+  textsAt(answer, 'warnings')
+    .slice(0, 10)
+    .map((text) => oneLine(text.slice(0, 1_000)));
+
 /** The error for a response other than 200. The server's own message is untrusted, so it is quoted. */
 function refusalOf({ status, body }: HttpResponse, host: string, resultName: string): AttestError {
-  const error: unknown = at(parseStrict(body)?.value, 'error');
+  const answer: unknown = parseStrict(body)?.value;
+  const error: unknown = at(answer, 'error');
   const [code, message, hint] = ['code', 'message', 'hint'].map((name): string | undefined => {
     const text: unknown = at(error, name);
     return typeof text === 'string' ? text.slice(0, 1_000) : undefined;
@@ -141,9 +151,10 @@ function refusalOf({ status, body }: HttpResponse, host: string, resultName: str
   const quoted = message === undefined ? '' : `: ${JSON.stringify(message)}`;
   const named = code !== undefined && /^[A-Z_]{1,40}$/.test(code) ? ` ${code}` : '';
   const what = status >= 300 && status < 400 ? ', a redirect, which is not followed' : `${named}${quoted}`;
+  const advice = [...(hint === undefined ? [] : [hint]), ...warningsIn(answer)].join('; ');
   return new AttestError(
     status >= 500 ? 'SERVER_UNAVAILABLE' : 'SERVER_REFUSED',
     `the server ${JSON.stringify(host)} gives no ${resultName}: ${status}${what}`,
-    hint === undefined ? {} : { hint: `the server says: ${hint}` },
+    advice === '' ? {} : { hint: `the server says: ${advice}` },
   );
 }

@@ -8,10 +8,13 @@ import { SKEW_MS } from '../../../base/clock.ts';
 import { at } from '../../../base/json/fields.ts';
 import { parseStrict } from '../../../base/json/strict.ts';
 import { type Decision, EngineError } from '../../../engine/index.ts';
+import type { SetHeading } from '../../../engine/record/listing.ts';
 import { type DecisionPredicate, isDecisionType, readDecision } from '../../../engine/record/predicate.ts';
 import { proveRecord } from '../../../engine/record/prove.ts';
 import type { ObjectSet } from '../../../engine/record/set.ts';
 import { isPageAddress } from '../../../reports/html/report/check_report.ts';
+import { warningsIn } from './client.ts';
+import { decidedSet } from './set.ts';
 import { isDecision, titlesIn } from './shape.ts';
 
 /** The values that the response must match. */
@@ -19,6 +22,8 @@ export interface ExpectedResponse {
   readonly host: string;
   readonly environment: string;
   readonly set: ObjectSet;
+  /** The application and the revision that the job has stated. */
+  readonly stated?: SetHeading;
   /** The decision must have been made between these times. Clocks may differ by five minutes. */
   readonly since: Date;
   readonly until: Date;
@@ -32,11 +37,15 @@ export interface ExpectedResponse {
 export interface VerifiedCheckResponse {
   readonly decision: Decision;
   readonly record: object;
+  /** The set of the record: the job's objects, with the heading and the deletes that the server has added. */
+  readonly set: ObjectSet;
   /** The signed statements that the record rests on, if a change bundle was requested. The webhook verifies them. */
   readonly statements: readonly Uint8Array[];
   readonly titles: ReadonlyMap<string, { title: string; remedy?: string }>;
   /** The address of the decision in the web UI, if the server has one. */
   readonly page: string | undefined;
+  /** Trouble of the server that the job should know, ready to print. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -44,8 +53,9 @@ export interface VerifiedCheckResponse {
  * signature. Each `…Fault` function returns the reason for a refusal, or undefined.
  * @throws {AttestError} SERVER_ANSWER for anything but a response to exactly this request
  */
-export function verifyCheckResponse(bytes: Uint8Array, expected: ExpectedResponse): VerifiedCheckResponse {
+export function verifyCheckResponse(bytes: Uint8Array, sent: ExpectedResponse): VerifiedCheckResponse {
   const response: unknown = parseStrict(bytes)?.value;
+  const expected = { ...sent, set: decidedSet(response, sent.set, sent.stated ?? {}) };
   if (at(response, 'kind') !== 'CheckAnswer')
     throw refusal(expected, 'it is not a CheckAnswer of countersign');
   const decision: unknown = at(response, 'decision');
@@ -65,7 +75,9 @@ export function verifyCheckResponse(bytes: Uint8Array, expected: ExpectedRespons
   return {
     decision,
     record,
+    set: expected.set,
     page,
+    warnings: warningsIn(response),
     titles: titlesIn(at(response, 'titles')),
     statements: statementsIn(response),
   };

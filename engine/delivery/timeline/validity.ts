@@ -83,12 +83,15 @@ function foreignNamespaceFault({ namespaces }: ApprovedSet, id: string): Refusal
 }
 
 /** Why a set may not be applied for the first time now. */
-export function startFault({ startRefusal, startBy }: ApprovedSet, { now }: Situation): Refusal | undefined {
+export function startFault(
+  { startRefusal, startBy }: ApprovedSet,
+  { now, staleSource }: Situation,
+): Refusal | undefined {
   if (startRefusal !== undefined) return startRefusal;
   const remedy = 'run countersign check again, and publish the new bundle';
   // Every allow for an environment has a latest start. A record without one would never expire.
   if (startBy === undefined) return { message: 'it has no time by which it must be applied', remedy };
-  if (now.getTime() <= Date.parse(startBy)) return undefined;
+  if (now.getTime() <= Date.parse(startBy)) return staleSource;
   return { message: `it had to be applied by ${minuteOf(startBy)}`, remedy };
 }
 

@@ -65,6 +65,8 @@ describe('the health of a server', () => {
     ],
     ['Certificate of the CA: warning', {}, { certificate_expiry_timestamp_seconds: [['ca', SECONDS + 1]] }],
     ['Policies: warning', { refreshFailure: 'a syntax error' }, {}],
+    ['Protection: failing', {}, { project_load_failed: [[1]] }],
+    ['Protection: failing', {}, { record_source_blocking: [['a', 1]] }],
     ['Policies: failing', {}, { policy_loaded_timestamp_seconds: [] }],
     ['Record source (a): warning', {}, { record_source_up: [['a', 0]] }],
     ['Record source (a): failing', {}, { record_source_age_seconds: [['a', 301]] }],

@@ -3,13 +3,15 @@
 // (times when changes could bypass the webhook). Paths, hosts and errors are shown only to administrators.
 
 import { messageOf } from '../../../base/error.ts';
+import { textAt } from '../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { DAY_MS } from '../../../base/units.ts';
-import { DELIVERY_TYPES } from '../../../engine/record/delivery.ts';
+import { DELIVERY_TYPES, environmentsIn } from '../../../engine/record/delivery.ts';
 import { describeDeliveryStatement } from '../../../engine/record/outcome.ts';
 import { plural } from '../../../reports/html/parts/index.ts';
 import type { Health, HealthState } from '../../../reports/summary/summary.ts';
 import { USUAL_LAG } from '../../changes/index.ts';
+import { PROTECTION_PART } from '../../health/protection.ts';
 import type { HealthCheck, IndexedRecord, RecordIndex, Site } from '../../site/index.ts';
 import type { OverviewOptions } from './options.ts';
 
@@ -112,16 +114,28 @@ function ofIndex({ records, server }: Site, lost: string | undefined): readonly 
 }
 
 /** The server's own checks are about now. The ledger also knows when changes could pass unevaluated in the last seven days. */
-async function ofCoverage({ records }: Site, { now }: OverviewOptions): Promise<readonly HealthCheck[]> {
+async function ofCoverage(
+  { records, changes }: Site,
+  { now }: OverviewOptions,
+): Promise<readonly HealthCheck[]> {
   const gap = lastGap(records, now.getTime() - 7 * DAY_MS);
   if (gap === undefined) return [];
   const row = await records.row(gap.entry).catch(() => undefined);
-  const outcome = row && describeDeliveryStatement(parseJsonBytes(row.payload));
+  const statement: unknown = row && parseJsonBytes(row.payload);
+  const outcome = describeDeliveryStatement(statement);
+  const [from, names] = [textAt(statement, 'predicate', 'from') ?? '', environmentsIn(statement)];
+  const results = await Promise.all(
+    names.map(async (name) => {
+      const { gaps = [] } = (await changes.drift(name).catch(() => undefined)) ?? {};
+      const own = gaps.findLast((one) => one.from <= from && (one.to === undefined || one.to > from));
+      return ` Afterwards in ${name}: ${own?.afterwards ?? 'unknown'}.`;
+    }),
+  );
   return [
     {
       part: 'Earlier coverage',
       state: 'warning',
-      text: `The webhook had a coverage gap in the last 7 days: ${outcome ?? `see entry ${gap.entry} of the ledger`}.`,
+      text: `The webhook had a coverage gap in the last 7 days: ${outcome ?? `see entry ${gap.entry} of the ledger`}.${results.join('')}`,
       next: 'run countersign records list --type coverage-gap, and compare the times with the audit log of the cluster',
     },
   ];
@@ -143,6 +157,7 @@ const PLAIN: Readonly<Record<HealthState, string>> = {
 
 /** Parts are reduced to fixed names, because the name of a record source can be an address. */
 const PARTS = [
+  [new RegExp(`^${PROTECTION_PART}$`), PROTECTION_PART],
   [/ledger|disk|checkpoint/i, 'Ledger'],
   [/certificate|authority|\bCA\b/i, 'Certificates'],
 ] as const;
@@ -150,6 +165,7 @@ const PARTS = [
 const withoutDetails = (checks: readonly HealthCheck[]): readonly HealthCheck[] =>
   [...Map.groupBy(checks, ({ part }) => PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook')].map(
     ([part, own]) => {
+      if (part === PROTECTION_PART && own[0] !== undefined) return own[0];
       const state = worstOf(own);
       return {
         part,

@@ -10,9 +10,10 @@ import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { WebhookError } from '../../error.ts';
 import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
-import { isRequestError, refuse, sendJson } from '../../http/reply.ts';
+import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
 import type { Metrics } from '../../observability/metrics.ts';
+import type { JobWarnings } from '../../server/warnings.ts';
 import {
   type Caller,
   type CallerRules,
@@ -35,6 +36,8 @@ export interface CheckService extends Pick<CheckThread, 'check'> {
   readonly requesterOf: (oidc: readonly JsonObject[]) => CheckFacts['requester'];
   /** The files of the signed approvals and waivers with these ids. The caller puts them into its change bundle. */
   readonly statementsBehind: (ids: readonly string[]) => readonly Uint8Array[];
+  /** The sets in force of an environment, from which the deletes of a change are computed. Undefined if they are not known here. */
+  readonly heldSets?: ((environment: string) => CheckFacts['inForce']) | undefined;
   /** The tokens that were already used. */
   readonly uses: TokenUses;
   /**
@@ -55,6 +58,7 @@ export interface CheckEndpointOptions {
   readonly isDraining: () => boolean;
   readonly now: () => Date;
   readonly newId: () => string;
+  readonly warnings: JobWarnings;
   /** The address of a decision in the web UI; undefined if the server has no web UI. */
   readonly pageOf?: ((id: string) => string | undefined) | undefined;
 }
@@ -88,7 +92,9 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
       const requester = service.requesterOf(oidc);
       // The types of the files that the job found but did not send, such as Dockerfiles. The check is refused if a rule needs them.
       const unsent = queryOf(request).getAll('unsent');
+      const acceptsVersion2 = queryOf(request).get('set') === '2';
       const facts: CheckFacts = {
+        ...(acceptsVersion2 && { acceptsVersion2, inForce: service.heldSets?.(environment) }),
         environment,
         time: options.now(),
         id: options.newId(),
@@ -98,7 +104,7 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
       };
       const leftMs = limits.check.timeoutMs - (performance.now() - arrivedMs);
       // `restsOn` is set if the caller builds a change bundle: the ids of the approvals and waivers whose files (`statements`) it needs.
-      const { decision, titles, restsOn, ...evaluated } = await service.check(body, facts, leftMs);
+      const { decision, titles, restsOn, set, ...evaluated } = await service.check(body, facts, leftMs);
       const statements =
         restsOn && service.statementsBehind(restsOn).map((bytes) => Buffer.from(bytes).toString('base64'));
       const record = await service.record(evaluated);
@@ -109,7 +115,9 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
         titles,
         record,
         statements,
+        set,
         page: options.pageOf?.(decision.id),
+        ...warningsField(options.warnings(true)),
       };
       metrics.check(decision.verdict);
       log({
@@ -177,12 +185,17 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
     if (isRequestError(error)) {
       log({ level: 'warn', event: 'refused', code: error.code, message: error.message });
       if (error.code === 'CALLER_REFUSED') response.setHeader('www-authenticate', 'Bearer');
-      refuse(request, response, error);
+      refuse(request, response, error, options.warnings(false));
       return;
     }
     log(failureEvent(error, { about: 'check' }));
     // If the body was not fully read, the connection is closed, so that the rest is not mistaken for another request.
-    sendJson(response, httpStatusOf(error), JSON.stringify({ error: failure }), !request.complete);
+    sendJson(
+      response,
+      httpStatusOf(error),
+      JSON.stringify({ error: failure, ...warningsField(options.warnings(false)) }),
+      !request.complete,
+    );
   }
 
   return {

@@ -28,6 +28,7 @@ export function buildWorkerConfig(
   const stated = (project.recordSources ?? []).map((source) => ({
     ...addressOf(source, directory, own),
     everyMs: source.every === undefined ? EVERY_MS : durationMs(source.every),
+    mayFailFor: source.mayFailFor,
   }));
   // Replicas copy revocations, rejections and locks into their shared PostgreSQL ledger. That ledger is therefore polled even if the
   // Project does not list it, so that a new replica knows these statements.
@@ -41,9 +42,9 @@ export function buildWorkerConfig(
   // `memory`, the versions of policy bundles that were loaded before, is of no use to the worker.
   const { host, memory: _, ...settings } = bundles(verification.found);
   const { env, homeDirectory, userId } = host;
-  const { found, environments, cluster, policies } = verification;
+  const { found, environments, cluster, policies, loads } = verification;
   const registry = { ...settings, host: { env: { ...env }, homeDirectory, userId } };
-  return { found, environments, cluster, policies, sources, registry, url };
+  return { found, environments, cluster, policies, loads, sources, registry, url };
 }
 
 /** A text that changes whenever change bundles must be verified again. */

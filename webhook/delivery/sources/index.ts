@@ -12,7 +12,7 @@ import { oneAtATime, waitAtMost } from '../../../base/async.ts';
 import { openThread } from '../../../base/threads/thread.ts';
 import { workerFile } from '../../../base/threads/worker.ts';
 import type { StatementFile } from '../../../engine/approvals/index.ts';
-import type { Approvals } from '../../../engine/delivery/bundle/set.ts';
+import type { Approvals, Refusal } from '../../../engine/delivery/bundle/set.ts';
 import { ALL_ERRORS } from '../../admission/packed_error.ts';
 import type { Gauges } from '../../observability/gauges.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
@@ -45,6 +45,8 @@ export interface RecordSources {
   /** The published statements. They count like those in the Project's folder. */
   statements(): readonly StatementFile[];
   ages(): readonly SourceAge[];
+  /** Why no new set may start: a source has failed for too long. Undefined if all are current. */
+  stale(): Refusal | undefined;
   /** Reads each source now, without waiting for its next poll. Rejects if the thread fails. */
   catchUp(): Promise<void>;
   close(): Promise<void>;
@@ -145,6 +147,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
 
   return {
     ages: status.ages,
+    stale: status.stale,
     statements: () => statements,
     catchUp: async () => {
       for (const source of config?.sources ?? []) while (await poll(source, following.signal));
@@ -154,7 +157,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
       const isIdle = use.environments.length === 0 && (use.found.project.recordSources ?? []).length === 0;
       if (config === undefined ? isIdle : verificationKey(config) === verificationKey(use)) return;
       [config, configured] = [buildWorkerConfig(use, options), undefined];
-      status.list(config.sources.map(({ name }) => name));
+      status.list(config.sources);
       following.abort();
       following = new AbortController();
       const { signal } = following;

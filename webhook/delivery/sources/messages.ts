@@ -27,11 +27,15 @@ export interface ChangeVerificationSettings {
   readonly cluster?: string | undefined;
   /** The policies in force, by environment. */
   readonly policies: Parameters<typeof verifyChange>[1]['policies'];
+  /** The versions that this server has loaded, by environment. */
+  readonly loads?: Parameters<typeof verifyChange>[1]['loads'];
 }
 
 /** The address of a source, and the pause between its polls. */
 export interface PolledSource extends StoreAddress {
   readonly everyMs: number;
+  /** How long the source may fail before no new set starts, such as `5m`. Absent: the default. */
+  readonly mayFailFor?: string | undefined;
   /** Set for the server's own database if the Project does not list it. Only its statements are read. */
   readonly isImplied?: true;
 }

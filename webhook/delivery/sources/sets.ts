@@ -95,8 +95,8 @@ export function openSetVerifier({ cache, takeStatement, isRevoked, warn }: SetVe
   /** `verifyChange` checks the signature, the objects and the approvals. Undefined means that the bundle is for another environment. */
   async function verify(item: Item, basis: VerificationBasis, now: Date): Promise<ApprovedSet | undefined> {
     const files = unpackChange(item.bytes, itemName(item));
-    const { found, environments, cluster, policies, statements } = basis;
-    const set = await verifyChange(files, { found, environments, cluster, policies, statements, now });
+    const { found, environments, cluster, policies, loads, statements } = basis;
+    const set = await verifyChange(files, { found, environments, cluster, policies, loads, statements, now });
     const inside = set === undefined || set.refusal ? [] : statementsIn(files);
     // Two kinds of statements are copied from the change bundle to the server's store:
     // - Waivers and their approvals, because the webhook's own rules must honour them when the objects are applied.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reports the state of each record source from which the webhook reads approved change bundles: as gauges, as a log line after each change,
-// and as an age for denials.
+// and as an age for denials. It also decides when a source has failed for so long that no new set may start.
+import { durationMs } from '../../../engine/config/delivery.ts';
+import type { Refusal } from '../../../engine/delivery/bundle/set.ts';
 import type { Gauges } from '../../observability/gauges.ts';
 import type { Log } from '../../observability/log.ts';
-import type { PollResult } from './messages.ts';
+import type { PolledSource, PollResult } from './messages.ts';
 
 export interface SourceAge {
   readonly source: string;
@@ -13,15 +15,21 @@ export interface SourceAge {
   readonly failure?: string;
 }
 
+type ListedSource = Pick<PolledSource, 'name' | 'everyMs' | 'mayFailFor'>;
+
 export interface SourcesStatus {
   /** Replaces the list of sources. */
-  list(sources: readonly string[]): void;
+  list(sources: readonly ListedSource[]): void;
   /** Sets the state from the cache, unless the source was polled already. */
   restore(source: string, cached: PollResult | undefined): void;
   fail(source: string, failure: string): void;
   report(source: string, polled: PollResult): void;
   ages(): readonly SourceAge[];
+  /** Why no new set may start. Undefined if no source has failed for longer than its `mayFailFor`. */
+  stale(): Refusal | undefined;
 }
+
+const MAY_FAIL_FOR = '5m';
 
 /** The most log lines about ignored entries for one poll. */
 const MOST_LINES = 10;
@@ -43,6 +51,7 @@ export function openSourcesStatus({
   now: () => Date;
 }): SourcesStatus {
   let states = new Map<string, PollResult>();
+  let listed: readonly ListedSource[] = [];
   const polledOnce = new Set<string>();
   const openedMs = now().getTime();
   const since = (ms: number): number => Math.max(0, now().getTime() - ms);
@@ -52,6 +61,13 @@ export function openSourcesStatus({
       ageMs: readMs === undefined ? undefined : since(readMs),
       ...(failure === undefined ? {} : { failure }),
     }));
+  // The time counts from the last complete read, so a poll that hangs and a restart from the cache count as failing too. A source that
+  // was never read may have failed for any time.
+  const isStale = ({ name, everyMs, mayFailFor = MAY_FAIL_FOR }: ListedSource): boolean => {
+    const readMs = states.get(name)?.readMs;
+    return readMs === undefined || since(readMs) > everyMs + durationMs(mayFailFor);
+  };
+  gauges.publish('record_source_blocking', () => listed.map((one) => [one.name, Number(isStale(one))]));
   // A source that was never read is as old as the server, so that one alert covers both cases.
   gauges.publish('record_source_age_seconds', () =>
     [...states].map(([source, { readMs }]) => [source, since(readMs ?? openedMs) / 1000]),
@@ -70,8 +86,14 @@ export function openSourcesStatus({
 
   const status: SourcesStatus = {
     ages,
+    stale: () => {
+      const source = listed.find(isStale);
+      const readMs = source && states.get(source.name)?.readMs;
+      return source && staleRefusal(source, readMs === undefined ? undefined : since(readMs));
+    },
     list: (sources) => {
-      states = new Map(sources.map((source) => [source, states.get(source) ?? UNREAD]));
+      listed = sources;
+      states = new Map(sources.map(({ name }) => [name, states.get(name) ?? UNREAD]));
     },
     restore: (source, cached) => {
       if (cached !== undefined && states.get(source) === UNREAD) states.set(source, cached);
@@ -94,6 +116,17 @@ export function openSourcesStatus({
     },
   };
   return status;
+}
+
+function staleRefusal({ name, mayFailFor = MAY_FAIL_FOR }: ListedSource, ageMs: number | undefined): Refusal {
+  const state =
+    ageMs === undefined
+      ? 'has never been read'
+      : `was last read ${Math.round(ageMs / 1000)} s ago and may fail for only ${mayFailFor} ("mayFailFor" under "recordSources")`;
+  return {
+    message: `no new set starts, because a revocation could be unseen: record source ${JSON.stringify(name)} ${state}`,
+    remedy: 'repair the source or take it out of "recordSources", or break the glass in an emergency',
+  };
 }
 
 function describeChange(

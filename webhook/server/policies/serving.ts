@@ -48,6 +48,8 @@ export interface ServingPolicies {
     readonly intervalMs: number;
     readonly run: () => Promise<void>;
     readonly hasGood: () => boolean;
+    /** Set if the server starts with an earlier Project: why the newest one could not be loaded. */
+    readonly firstFailure?: string | undefined;
   };
 }
 

@@ -48,11 +48,29 @@ describe('the status of a source', () => {
   const counts = { changes: 1, statements: 0, ignored: 0 };
   const read: PollResult = { readMs: NOW.getTime(), failure: undefined, hasMore: false, counts, ignored: [] };
 
+  it('stops new sets if the last complete read is too old, also after a restart and while a poll hangs', () => {
+    let time = NOW;
+    const status = openSourcesStatus({ gauges: openGauges(), log: () => undefined, now: () => time });
+    const staleAfter = (seconds: number): string | undefined => {
+      time = new Date(NOW.getTime() + seconds * 1000);
+      return status.stale()?.message.split(': ')[1];
+    };
+    status.list([{ name: 'a', everyMs: 3000 }]);
+    expect(staleAfter(0)).toBe('record source "a" has never been read');
+    status.restore('a', read);
+    expect([staleAfter(303), staleAfter(304)]).toEqual([
+      undefined,
+      'record source "a" was last read 304 s ago and may fail for only 5m ("mayFailFor" under "recordSources")',
+    ]);
+    status.list([{ name: 'a', everyMs: 3000, mayFailFor: '1h' }]);
+    expect(staleAfter(3600)).toBeUndefined();
+  });
+
   it('is logged when it changes, and its age grows while the source fails', () => {
     const [gauges, lines]: [ReturnType<typeof openGauges>, LogEvent[]] = [openGauges(), []];
     let time = NOW;
     const status = openSourcesStatus({ gauges, log: (line) => lines.push(line), now: () => time });
-    status.list(['a', 'b']);
+    status.list(['a', 'b'].map((name) => ({ name, everyMs: 3000 })));
     const [grown, failed] = [
       { ...read, counts: { ...counts, changes: 2 } },
       { ...read, failure: 'no answer' },
