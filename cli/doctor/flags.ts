@@ -11,7 +11,7 @@ export const PROTECTION_FLAGS: Flags = withTopic('protected environments', {
   expect: { value: 'NAME', multiple: true, help: 'user or group whose rights are listed without a warning' },
   metrics: {
     value: 'URL',
-    help: 'address of the server, for the age of its record sources (default: the URL of the webhook)',
+    help: 'address of the server, for its record sources and missing rights (default: the URL of the webhook)',
   },
   'metrics-token-file': { value: 'FILE', help: 'file with the bearer token that /metrics requires' },
 });

@@ -9,6 +9,7 @@
 //    lets the writes of controllers and declared operators pass without a record.
 // 4. check.ts passes every other request to write.ts, delete.ts, scale.ts or helm.ts. These find the sets that list the object.
 //    compare/ decides whether the object is the approved one, through comparing.ts and widening.ts.
+//    reach.ts says which kinds admission can protect.
 // 5. The first admitted object brings its set into force. timeline/ tracks the sets in force, so that an older set cannot return
 //    without a declared rollback. It also reports when a set has been applied completely.
 //

@@ -94,8 +94,9 @@ describe("doctor's check of a protected cluster", () => {
         ([source, value]) => `countersign_record_source_${gauge}{source="${source}"} ${value}`,
       );
     const metrics = [
-      ...series('up', { a: 1, b: 0, c: 0, d: 0 }),
-      ...series('age_seconds', { a: 2.2, b: 40, c: 300 }),
+      ...series('up', { a: 1, b: 0, c: 0, d: 0, e: 0 }),
+      ...series('age_seconds', { a: 2.2, b: 40, c: 300, e: 70 }),
+      ...series('blocking', { a: 0, e: 1 }),
     ].join('\n');
     expect(
       [...rateSourceAges(metrics), ...rateSourceAges('')].map(
@@ -106,6 +107,7 @@ describe("doctor's check of a protected cluster", () => {
       'warn: the server read the record source "b" 40 s ago, and its last poll failed',
       'fail: the server read the record source "c" 300 s ago, so it misses new approvals and revocations',
       'fail: the server has never read the record source "d"',
+      'fail: the server has not read the record source "e" for 70 s, so no new set starts',
       'warn: the server polls no record source',
     ]);
   });

@@ -2,8 +2,8 @@
 // Examines a webhook in its cluster, for `countersign doctor`. Nothing is changed: the only write is a dry run.
 // - configuration.ts and protected.ts check the webhook configuration, and namespaces.ts the namespaces that it selects.
 // - probe.ts tests whether the API server reaches the webhook. server.ts checks its pods, and dependencies.ts whether they can restart.
-// - bypasses/ lists the ways around the webhook.
-// - objects.ts reads the cluster, and diagnosis.ts defines the results.
+// - bypasses/ lists the ways around the webhook, and reading.ts names the rights that the server lacks for reading objects back.
+// - objects.ts reads the cluster, metrics.ts reads the server's metrics, and diagnosis.ts defines the results.
 import { at, textAt } from '../../base/json/fields.ts';
 import type { Project } from '../../engine/config/project.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';

@@ -4,7 +4,8 @@
 import { at, listAt, textAt } from '../../../base/json/fields.ts';
 import { isProtected } from '../../../engine/config/delivery.ts';
 import type { Project } from '../../../engine/config/project.ts';
-import { isNeverProtected } from '../../registration/configuration/kinds.ts';
+import { isNeverProtected } from '../../../engine/delivery/reach.ts';
+import { isNamedWebhook } from '../../registration/configuration/named.ts';
 import { type Diagnosis, diagnosesFor } from '../diagnosis.ts';
 import { type Api, labelsOf, listAllObjects, nameOf, rulesMatch, selectorMatches } from '../objects.ts';
 
@@ -76,6 +77,7 @@ function isSent(spec: unknown, webhooks: readonly unknown[]): boolean {
   const [group = '', resource = ''] = [textAt(spec, 'group'), textAt(spec, 'names', 'plural')];
   const scopes = ['*', undefined, textAt(spec, 'scope')];
   const rules = webhooks
+    .filter((one) => !isNamedWebhook(textAt(one, 'name')))
     .flatMap((one) => listAt(one, 'rules'))
     .filter((rule) => scopes.includes(textAt(rule, 'scope')));
   return (
@@ -106,7 +108,7 @@ function clusterScopedOf(details: readonly string[], project: Project | undefine
     return ok('objects without a namespace need a record, except the kinds that the webhook never sees');
   return {
     ...warn(
-      'the webhook does not see these custom kinds without a namespace, so they need no record',
+      'the webhook does not see these custom kinds without a namespace, so only the objects that an approved set names need a record',
       REGISTER,
     ),
     details,
