@@ -105,9 +105,10 @@ async function exportSummaries(args: Args, query: ExportQuery, io: Io): Promise<
   try {
     const phases = ['check', 'admission'].map((value) => ({ name: 'phase', value }));
     const allows = { ...query, terms: [...query.terms, [{ name: 'verdict', value: 'allow' }], phases] };
-    const count = await overPages(args, allows, io, async (rows, { reader, search }) => {
+    const count = await overPages(args, allows, io, async (rows, { reader, search, state }) => {
+      const ledger = { reader, search, lists: listsIn(state), trusted: summaries.trusted };
       const bundles: SigstoreBundle[] = [];
-      for (const row of rows) if (!(await isRevoked(row, search))) bundles.push(await reader.bundle(row));
+      for (const row of rows) if (!(await isRevoked(row, ledger))) bundles.push(await reader.bundle(row));
       const signed = await summaries.of(bundles);
       for (const bundle of signed) io.out(`${jsonText(bundle)}\n`);
       return signed.length;

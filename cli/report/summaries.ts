@@ -6,6 +6,7 @@ import { oneLine } from '../../base/escape/log.ts';
 import { verificationSummaryOf } from '../../engine/record/vsa.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import { openLedgerForSigning } from '../../project/ledger/state.ts';
+import type { TrustAtTime } from '../../reports/ledger/ended.ts';
 import { recordedIn } from '../../reports/ledger/recorded.ts';
 import { checksOf } from '../../reports/ledger/verify.ts';
 import type { Args } from '../args.ts';
@@ -21,6 +22,8 @@ export interface Summaries {
    * on stderr.
    */
   of(bundles: readonly SigstoreBundle[]): Promise<readonly SigstoreBundle[]>;
+  /** The keys and logs that records are verified against. */
+  readonly trusted: TrustAtTime;
   /** The number of records without a summary. */
   refused(): number;
   close(): Promise<void>;
@@ -51,6 +54,7 @@ export async function openSummaries(args: Args, io: Io): Promise<Summaries> {
   return {
     // All at once, so that they share a commit.
     of: async (bundles) => (await Promise.all(bundles.map(summarise))).flat(),
+    trusted,
     refused: () => refused,
     close: () => ledger.close(),
   };

@@ -86,8 +86,9 @@ interface LedgerSearch {
 
 /** Goes through the verified, unrevoked allows, the newest first, and takes each object's digest from the first record that lists it. */
 async function newestOf(ids: readonly string[], ledger: LedgerSearch): Promise<EarlierSet | undefined> {
-  const { context, place, reader } = ledger;
+  const { context, place, reader, trust } = ledger;
   const { environment, io } = context;
+  const lists = listsIn(place.state);
   // A record must match each of the inner lists.
   const terms = [
     [{ name: 'environment', value: environment.name }],
@@ -97,13 +98,13 @@ async function newestOf(ids: readonly string[], ledger: LedgerSearch): Promise<E
   const rows = await withSearch({ reader, state: place.state, io }, async (search) => {
     const standing: LedgerRow[] = [];
     for (const row of (await search.page({ terms, limit: MOST_RECORDS })).rows)
-      if (!(await isRevoked(row, search))) standing.push(row);
+      if (!(await isRevoked(row, { reader, search, lists, trusted: { trust, now: io.now() } })))
+        standing.push(row);
     return standing;
   });
   const objects = new Map<string, string>();
   const by = new Map<string, DecisionPredicate>(); // for each object, the decision that allowed it last
   const wantedIds = new Set(ids);
-  const lists = listsIn(place.state);
   let newest: { readonly decided: DecisionPredicate; readonly all: readonly string[] } | undefined;
   for (const row of rows) {
     if (ids.every((id) => objects.has(id))) break;

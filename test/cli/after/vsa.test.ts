@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { generateKeyPair, parseTrust, readSigner, verifyRecord } from '../../../attest/index.ts';
+import { digestOfStatement } from '../../../engine/record/revocation.ts';
 import { SUMMARY_PREDICATE_TYPE } from '../../../engine/record/vsa.ts';
 import { appendTo, open, temporaryFolders, trustedKey, trustOf } from '../../attest/fixture.ts';
 import { hex, statementWith } from '../../engine/record/fixture.ts';
@@ -86,6 +87,27 @@ describe('report vsa', () => {
     const refused = await countersign(asked);
     expect(refused).toMatchObject({ exit: 1, out: '' });
     expect(refused.err).toContain('no  019ab500-0000-7000-8000-00000000000a has no summary: environment: ');
+  });
+
+  it('leaves a record out of the export only for a revocation that is trusted, and of the same environment', async () => {
+    const scopeOf = (environment: string) => ({ ...SCOPE.scope, environment });
+    await vsa({ scope: scopeOf('third') });
+    const digest = { sha256: digestOfStatement(statementWith({ ...SCOPE, scope: scopeOf('third') })) };
+    const flags = ['--key', at('key.pem'), '--state', at('state'), '--trust', at('trust.json')];
+    const exportAfter = async (environment: string, by = signer): Promise<string> => {
+      const revoking = {
+        scope: scopeOf(environment),
+        verdict: 'error',
+        previous: { digest, relation: 'revokes' },
+      };
+      await appendTo(ledger, by, statementWith({ ...SCOPE, ...revoking }));
+      return (await countersign(['records', 'export', '--vsa', '--env', 'third', ...flags])).err;
+    };
+    expect(await exportAfter('third', readSigner(generateKeyPair().privateKeyPem))).toBe(
+      'note: exported 1 summary\n',
+    );
+    expect(await exportAfter('live')).toBe('note: exported 1 summary\n');
+    expect(await exportAfter('third')).toBe('note: exported 0 summaries\n');
   });
 
   it('requires a record, a key and an output file', async () => {
