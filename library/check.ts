@@ -4,6 +4,7 @@
 import { type Environment, environmentNamed, type Project } from '../engine/config/project.ts';
 import { withUnread } from '../engine/evaluate/decide/unread.ts';
 import { type EnvironmentRules, openEvaluator } from '../engine/evaluate/index.ts';
+import { withSetVersion } from '../engine/evaluate/set_version.ts';
 import type { Change, Decision } from '../engine/index.ts';
 import type { Document } from '../engine/manifest/index.ts';
 import { withUnstable } from '../engine/render/stable.ts';
@@ -82,7 +83,12 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
   const facts = await factsOf(documents, context);
   const change = { phase: 'check', operation: 'CREATE', documents, sources, ...facts } as const;
   const time = host.now();
-  const evaluated = openEvaluator(rules).review(change, { time, id: uuidv7(time) });
+  const isRequired = environment?.implicitDeletes === 'deny';
+  const chosen =
+    environment?.approvals === undefined
+      ? change
+      : withSetVersion(change, rules, { stated: {}, isRequired, time });
+  const evaluated = openEvaluator(rules).review(chosen, { time, id: uuidv7(time) });
   // Add findings for objects that differ in each rendering (`unstable`), and an error for each part that could not be read.
   const decision = withUnread(withUnstable(evaluated, unstable).decision, read.unread);
   const complete = await withPlaces(decision, { sources, documents: all });

@@ -8,7 +8,7 @@ import type { DecisionPredicate } from '../engine/record/predicate.ts';
 import type { Check, Proof } from '../engine/record/prove.ts';
 import { proveRecord } from '../engine/record/prove.ts';
 import { openYamlReader } from '../engine/toolchain/yaml.ts';
-import { checkManifests, environmentOfRecord } from '../project/discover/compare.ts';
+import { appliedSubjects, checkManifests, environmentOfRecord } from '../project/discover/compare.ts';
 import { withReading } from '../project/discover/reading.ts';
 import { readSource } from '../project/files/read.ts';
 import { findInstallation } from '../project/installation.ts';
@@ -34,7 +34,7 @@ export async function verifyOffline(options: VerifyOptions): Promise<Verificatio
     ...(environment === undefined ? {} : { environment }),
     ...(cluster === undefined ? {} : { cluster }),
     ...(namespace === undefined ? {} : { namespace }),
-    ...(found === undefined ? {} : { projectDigest: found.project.digest }),
+    ...(found === undefined ? {} : { project: found.project }),
   });
   // Without a valid signature and ledger proof, nothing in the record can be believed, so the manifests are not compared.
   if (proved === undefined) return { verified: false, checks };
@@ -80,6 +80,10 @@ async function manifestChecks(
   const environment = environmentOfRecord(decided, found?.project.environments);
   const settings = manifestReadOptions(options, { host: libraryHost({}), found, environment });
   return withReading({ ...settings, mayLack: false }, async (tools) => [
-    await checkManifests(given, verified.subjects, { ...tools, stated: found?.project.customKinds }),
+    await checkManifests(
+      given,
+      appliedSubjects(decided, verified.subjects, () => listingOf(options)),
+      { ...tools, stated: found?.project.customKinds },
+    ),
   ]);
 }

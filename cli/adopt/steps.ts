@@ -31,7 +31,7 @@ export function adoptionSteps({ project, projectFile, environment, folder }: Nex
     ...(isProtected(environment) ? [] : [protect]),
     ...rules.map(
       ({ role, count, from }) =>
-        `${count} of ${from.join(', ')} ${count === 1 ? 'approves' : 'approve'}:\n     countersign approve ${objects}${rules.length > 1 ? ` --role ${shellWord(role)}` : ''} --key KEY`,
+        `${count} of ${from.join(', ')} ${count === 1 ? 'approves' : 'approve'}:\n     countersign approve ${objects} --application ${ADOPTED}${rules.length > 1 ? ` --role ${shellWord(role)}` : ''} --key KEY`,
     ),
     `check and sign:\n     countersign check ${objects} --application ${ADOPTED} --record ${record} --bundle ${bundle} --key KEY`,
     `publish, which brings the set into force:\n     countersign publish ${bundle}${target}${own}`,

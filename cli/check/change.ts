@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags that turn a recorded check into a change for a protected environment: its change bundle, application and revision.
+import { oneLine } from '../../base/escape/log.ts';
 import { APPLICATION, type ChangeMetadata, REVISION } from '../../engine/evaluate/metadata.ts';
+import { headingOf, type SetHeading } from '../../engine/record/listing.ts';
+import type { ObjectSet } from '../../engine/record/set.ts';
 import { commitIn } from '../../project/discover/commit.ts';
 import type { Args, Flags } from '../args.ts';
 import { UsageError } from '../exit.ts';
@@ -20,12 +23,12 @@ export const CHANGE_FLAGS: Flags = {
   revision: {
     value: 'TEXT',
     needs: ['record', 'server'],
-    help: 'commit or version of the objects, for the record (default with --bundle: the commit of the id token, else of the Git checkout)',
+    help: 'commit or version of the objects, for the record (default: the revision that approvers have signed; else, with --bundle or --server, the commit of the id token or of the Git checkout)',
   },
 };
 
-/** @throws {UsageError} for a malformed name or revision */
-export function statedChange(args: Args, io: Io): ChangeMetadata {
+/** The values of `--application` and `--revision`. @throws {UsageError} for a malformed one */
+export function statedHeading(args: Args): SetHeading {
   const [application, revision] = [args.text('application'), args.text('revision')];
   if (application !== undefined && !APPLICATION.test(application))
     throw new UsageError(
@@ -37,11 +40,28 @@ export function statedChange(args: Args, io: Io): ChangeMetadata {
       `--revision ${JSON.stringify(revision)} is not valid`,
       'use one line of at most 256 characters',
     );
-  const checkout = args.has('bundle') && revision === undefined ? commitIn('.', io.env) : undefined;
+  return headingOf({ application, revision });
+}
+
+/** @throws {UsageError} for a malformed name or revision */
+export function statedChange(args: Args, io: Io): ChangeMetadata {
+  const heading = statedHeading(args);
+  const wantsCommit = (args.has('bundle') || args.has('server')) && heading.revision === undefined;
+  const checkout = wantsCommit ? commitIn('.', io.env) : undefined;
   return {
-    ...(application !== undefined && { application }),
-    ...(revision !== undefined && { revision }),
+    ...heading,
     ...(checkout !== undefined && { checkout }),
     ...(args.has('bundle') && { bundle: true }),
   };
+}
+
+/** Prints what a set of version 2 covers besides the objects: its heading, and the deletes that the job's `own` set lacks. */
+export function noteVersion2({ heading, entries }: ObjectSet, own: ObjectSet, io: Io): void {
+  if (heading === undefined) return;
+  const parts = (['application', 'revision'] as const).map((field) =>
+    heading[field] === undefined ? `no ${field}` : `${field} ${JSON.stringify(heading[field])}`,
+  );
+  io.err(`note: the set names ${oneLine(parts.join(' and '))}\n`);
+  const known = new Set(own.entries.map(({ id }) => id));
+  for (const { id } of entries) if (!known.has(id)) io.err(`note: the change removes ${oneLine(id)}\n`);
 }

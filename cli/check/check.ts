@@ -38,7 +38,7 @@ import {
   selectsAllEnvironments,
 } from './all_environments.ts';
 import type { ChangeBundleOutput } from './bundle.ts';
-import { CHANGE_FLAGS, statedChange } from './change.ts';
+import { CHANGE_FLAGS, noteVersion2, statedChange } from './change.ts';
 import { type CheckSettings, evaluateCheck, titlesOf } from './evaluate.ts';
 import { localExplanation } from './explanation.ts';
 import { FIX_FLAG, fixModeOf } from './fix/flag.ts';
@@ -219,6 +219,8 @@ async function checkFor(
   const isStored = place !== undefined && keepsChanges(found?.project, environment);
   const bundling = bundle !== undefined || isStored ? await import('./bundle.ts') : undefined;
   bundling?.refuseUnbundled(documents); // refuses files whose secret values a change bundle would reveal
+  if (place !== undefined && environment?.approvals !== undefined)
+    noteVersion2(evaluation.set, evaluation.set, io);
   const { decision } = evaluation;
   const explanation = localExplanation(decision, args, installation);
   const layout = layoutOf(args, nextSteps(args, environment, explanation), reportsIn(args, found?.project));

@@ -2,10 +2,14 @@
 // The core of `check`, `audit` and `approve`: reads the objects, loads the rules, gathers the facts and evaluates.
 import type { Environment } from '../../engine/config/project.ts';
 import { withUnread } from '../../engine/evaluate/decide/unread.ts';
+import { withRemovals } from '../../engine/evaluate/deletes.ts';
 import { type EnvironmentRules, openEvaluator } from '../../engine/evaluate/index.ts';
+import type { ChangeMetadata } from '../../engine/evaluate/metadata.ts';
 import { codesOf } from '../../engine/evaluate/rules.ts';
+import { withSetVersion } from '../../engine/evaluate/set_version.ts';
 import type { Change, Evaluation, Source } from '../../engine/index.ts';
 import type { Document } from '../../engine/manifest/index.ts';
+import type { SetHeading } from '../../engine/record/listing.ts';
 import { refuseTooManyRules } from '../../engine/record/statement.ts';
 import type { Renderer } from '../../engine/render/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
@@ -50,6 +54,10 @@ export interface CheckSettings {
   readonly key: (() => Promise<OpenedKey>) | undefined;
   /** Set if a person approves the objects. They are then read as for a record, because an approval covers the same set. */
   readonly isApproved?: true;
+  /** For an approval of a set of version 2: its heading, and the ids of further objects to delete. */
+  readonly version2?: { readonly heading: SetHeading; readonly removals: readonly string[] } | undefined;
+  /** The application and the revision from the flags of a check. */
+  readonly stated?: ChangeMetadata;
   readonly installation: Installation;
   readonly reader: YamlReader;
   /** The Project, if there is one. */
@@ -226,10 +234,14 @@ async function loadRules(
 
 /** Runs the rules as if each object were created. Then adds findings for renderings that differ each time and for unreadable files. */
 async function evaluate(
-  { settings: { running, key }, io }: Check,
+  check: Check,
   { inputs, documents, deletes, unread }: Objects,
   { rules, facts }: { readonly rules: EnvironmentRules; readonly facts: Partial<Change> },
 ): Promise<Evaluation> {
+  const {
+    settings: { running, key },
+    io,
+  } = check;
   const change = {
     phase: running === undefined ? 'check' : 'audit',
     operation: 'CREATE',
@@ -241,7 +253,7 @@ async function evaluate(
   } as const;
   if (key !== undefined) refuseTooManyRules(codesOf(rules));
   const evaluated = await withProgress(io, 'checking objects', (onProgress) =>
-    openEvaluator(rules).review(change, {
+    openEvaluator(rules).review(versioned(change, rules, check), {
       time: io.now(),
       id: uuidv7(io.now()),
       ...(onProgress === undefined ? {} : { onProgress }),
@@ -249,6 +261,21 @@ async function evaluate(
   );
   const whole = await withRenderFindings(evaluated, inputs);
   return { ...whole, decision: withUnread(whole.decision, unread) };
+}
+
+/** Gives a change the version of its set. An approver states it. A check that signs a record or counts approvals follows the approvers. */
+function versioned(change: Change, rules: EnvironmentRules, { settings, environment, io }: Check): Change {
+  const { isApproved, version2, stated = {}, running, key } = settings;
+  if (version2 !== undefined) {
+    const deletes = withRemovals(change.deletes, version2.removals);
+    return { ...change, heading: version2.heading, ...(deletes && { deletes }) };
+  }
+  if (isApproved || running !== undefined || (key ?? environment?.approvals) === undefined) return change;
+  return withSetVersion(change, rules, {
+    stated,
+    isRequired: environment?.implicitDeletes === 'deny',
+    time: io.now(),
+  });
 }
 
 /** With `--against`, findings that were there before become warnings. */

@@ -12,6 +12,8 @@ export const protectedNames = (guesses: readonly Guess[]): readonly string[] =>
 export const REQUIRE_LINES: readonly string[] = [
   '    # the webhook requires that the rules pass, and that a signed record of countersign check lists the object',
   '    require: [policy, record]',
+  '    # approvers sign each deletion, the application and the revision; an object that a change only leaves out stays protected',
+  '    implicitDeletes: deny',
   '    # a change without a record only warns; remove this line once your pipeline publishes its records (see the end of this file)',
   '    enforceRecord: warn',
 ];

@@ -24,7 +24,18 @@ export const approve: Command = {
   summary:
     'Shows what is to be approved, and signs the approval of exactly these objects for one environment.',
   positionals: 'PATH…|RECORD|STATEMENT',
-  first: ['env', 'key', 'login', 'role', 'comment', 'expires', 'namespace', 'previous'],
+  first: [
+    'env',
+    'key',
+    'login',
+    'role',
+    'comment',
+    'expires',
+    'namespace',
+    'application',
+    'listing',
+    'previous',
+  ],
   details: [
     'PATH is manifests, charts and folders: the same as for check --record, with the same flags for rendering. RECORD is a decision record, which is verified first. STATEMENT is a waiver, a break-glass or a lock',
     'that another person signed. Without --key or --login nothing is signed. The requester and the authors of a change cannot approve it, and\neach person counts once.',
@@ -67,8 +78,16 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 async function sign(set: ShownSet, context: SigningContext): Promise<ExitCode> {
   const { io, environment } = context;
   const options = draftOptions(context);
-  const parts = { set: set.digest, role: roleFor(context), ...optionalParts(context.args, options.now) };
-  const { file, signed } = await signAndWrite(approvalDraft(parts, options), context);
+  const parts = {
+    set: set.digest,
+    outline: set.outline,
+    role: roleFor(context),
+    ...optionalParts(context.args, options.now),
+  };
+  const { file, signed } = await signAndWrite(
+    approvalDraft({ ...parts, policiesDigest: set.policiesDigest }, options),
+    context,
+  );
   io.out(`${file}: ${signed.person} approves sha256:${set.digest} for ${shown(environment.name)}\n`);
   return 0;
 }

@@ -41,7 +41,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `${JSON.stringify(file.path)} is a signed statement, and only a set of objects can be rejected`,
       'to end a statement, use countersign revoke',
     );
-  const set = await showSet(file?.path, context);
+  const set = await showSet(file?.path, context, true);
   if (set === undefined) return 1;
   if (!args.has('key') && !args.has('login')) {
     io.err('note: nothing is signed without --key or --login\n');

@@ -7,11 +7,15 @@ import { readTrust, type Trust } from '../../attest/index.ts';
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import type { Project } from '../../engine/config/project.ts';
-import { objectsOf, writeListing } from '../../engine/record/listing.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { type Check, proveRecord, type RecordExpectations } from '../../engine/record/prove.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
-import { checkManifests, environmentOfRecord, type Subjects } from '../../project/discover/compare.ts';
+import {
+  appliedSubjects,
+  checkManifests,
+  environmentOfRecord,
+  type Subjects,
+} from '../../project/discover/compare.ts';
 import { withReading } from '../../project/discover/reading.ts';
 import { readSource } from '../../project/files/read.ts';
 import { findInstallation } from '../../project/installation.ts';
@@ -207,7 +211,7 @@ function wantedBy(args: Args, io: Io, project: Project | undefined): RecordExpec
     ...(environment === undefined ? {} : { environment }),
     ...(cluster === undefined ? {} : { cluster }),
     ...(namespace === undefined ? {} : { namespace }),
-    ...(project === undefined ? {} : { projectDigest: project.digest }),
+    ...(project === undefined ? {} : { project }),
   };
 }
 
@@ -234,13 +238,7 @@ async function manifestCheck(
   signed: Subjects,
   decided: DecisionPredicate,
 ): Promise<Check> {
-  // Deleted objects have no manifests. If the record has deletes, the manifests are compared with a listing of only its applied objects.
-  const { objects, deletes = [] } =
-    decided.scope.operations.includes('DELETE') && decided.phase === 'check'
-      ? objectsOf(decided.set, listsBeside(file))
-      : { objects: [] };
-  const subjects =
-    deletes.length === 0 ? signed : [{ digest: { sha256: hash('sha256', writeListing({ objects })) } }];
+  const subjects = appliedSubjects(decided, signed, listsBeside(file));
   const { toolchain } = findInstallation();
   const readOptions = {
     ...{ toolchain, reader: openYamlReader(toolchain), now: wanted.at, environ: io.env },

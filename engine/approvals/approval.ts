@@ -4,9 +4,12 @@
 
 import { SKEW_MS } from '../../base/clock.ts';
 import { bytewise } from '../../base/text.ts';
+import { outOfDate } from '../config/out_of_date.ts';
 import { type ApprovalRule, isAmong, type Person } from '../config/people.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
+import type { ObjectSet } from '../record/set.ts';
 import type { ImportOrigin } from './imported.ts';
+import { type ApprovedOutline, differenceFrom } from './outline.ts';
 import {
   REJECTED_RULE,
   type Rejection,
@@ -25,6 +28,8 @@ export interface Approval {
   /** SHA-256 (hex) of what was approved: a set of objects or another statement. */
   readonly digest: string;
   readonly projectDigest: string;
+  /** The digests of the environment's settings and policies. Absent if the approval binds the whole Project. */
+  readonly binding?: { readonly settingsDigest: string; readonly policiesDigest: string };
   /** RFC 3339 in UTC. The approval is valid from `time` until just before `expires`. */
   readonly time: string;
   readonly expires: string;
@@ -36,6 +41,8 @@ export interface Approval {
     readonly authorNames: readonly string[];
   };
   readonly isRevoked?: true;
+  /** Only for a set of version 2. */
+  readonly outline?: ApprovedOutline;
 }
 
 /** The requester and the authors of a change. A person whom the Project lists is given by the name in that list. */
@@ -55,6 +62,7 @@ export interface ApprovalRequirement {
   /** Whether the requester must be proved (`verified`), or a claimed name is enough (`asserted`). */
   readonly requester: 'verified' | 'asserted';
   readonly projectDigest: string;
+  readonly settingsDigest?: string;
   readonly given: readonly Approval[];
   /** The rejections in force. Absent if there are none. */
   readonly rejections?: readonly Rejection[];
@@ -66,6 +74,7 @@ export type Exclusion =
   | 'author'
   | 'set'
   | 'project'
+  | 'policies'
   | 'revoked'
   | 'expired'
   | 'not-yet'
@@ -86,6 +95,12 @@ export interface ApprovalContext {
   readonly setDigest: string;
   readonly time: Date;
   readonly origin: ChangeOrigin;
+  /** The set itself, so that a finding can say how the sets of other approvals differ. */
+  readonly set?: ObjectSet | undefined;
+  /** The digest of the policies that the Project lists. Without it, only approvals that bind the whole Project count. */
+  readonly policiesDigest?: string | undefined;
+  /** On a server: when it loaded its Project and policies, as Unix time in milliseconds. */
+  readonly loadedMs?: number | undefined;
 }
 
 /** An `ApprovalContext` with only the name of the requester. */
@@ -170,7 +185,8 @@ function exclusionOf(
   context: ExclusionContext,
 ): Exclusion | undefined {
   if (approval.digest !== context.setDigest) return 'set';
-  if (approval.projectDigest !== requirement.projectDigest) return 'project';
+  const other = versionExclusion(approval, requirement, context);
+  if (other !== undefined) return other;
   if (approval.isRevoked === true) return 'revoked';
   if (isExpired(approval, context)) return 'expired';
   if (Date.parse(approval.time) > context.time.getTime() + SKEW_MS) return 'not-yet';
@@ -180,6 +196,28 @@ function exclusionOf(
   // An imported approval does not cover the content of the objects, so it counts only if the rule accepts imports.
   const isBound = approval.how !== 'forge' && approval.imported === undefined;
   return isBound || approval.imported?.isAccepted === true ? undefined : 'imported';
+}
+
+/** Whether an approval was given under other settings or policies. One without a `binding` requires the very same Project. */
+function versionExclusion(
+  { binding, projectDigest }: Approval,
+  requirement: ApprovalRequirement,
+  { policiesDigest }: Pick<ApprovalContext, 'policiesDigest'>,
+): Exclusion | undefined {
+  if (binding === undefined) return projectDigest === requirement.projectDigest ? undefined : 'project';
+  if (binding.settingsDigest !== requirement.settingsDigest) return 'project';
+  return binding.policiesDigest === policiesDigest ? undefined : 'policies';
+}
+
+/** Whether somebody approved this set under other settings or policies after the server had loaded its own. */
+function isServerBehind(requirement: ApprovalRequirement, context: ApprovalContext): boolean {
+  const { setDigest, loadedMs = Number.POSITIVE_INFINITY } = context;
+  return requirement.given.some(
+    (one) =>
+      one.digest === setDigest &&
+      Date.parse(one.time) > loadedMs &&
+      versionExclusion(one, requirement, context) !== undefined,
+  );
 }
 
 /** The rules that this approval can satisfy. */
@@ -234,6 +272,7 @@ export const EXCLUSION_PHRASES = {
   author: 'wrote the change',
   set: 'approved other objects',
   project: 'approved for another version of the Project',
+  policies: 'approved for another version of the policies',
   revoked: 'revoked the approval',
   expired: 'gave an approval that has expired',
   'not-yet': 'gave an approval that is dated in the future',
@@ -246,8 +285,9 @@ export const EXCLUSION_PHRASES = {
 export function approvalFindings(
   count: ApprovalCount,
   requirement: ApprovalRequirement,
-  { setDigest, origin }: ApprovalContext,
+  context: ApprovalContext,
 ): readonly Finding[] {
+  const { setDigest, origin } = context;
   const { requester } = origin;
   const finding = (rule: string, message: string, remedy: string): Finding => ({
     rule,
@@ -258,18 +298,24 @@ export function approvalFindings(
     remedy,
     object: { apiVersion: '', kind: '', name: 'set.txt' },
   });
-  const why = [...new Set(count.excluded.map((one) => `${one.person} ${EXCLUSION_PHRASES[one.why]}`))];
+  const near = nearMisses(count, requirement, context);
+  const phrases = count.excluded.map(
+    ({ person, why }) => `${person} ${(why === 'set' && near.get(person)) || EXCLUSION_PHRASES[why]}`,
+  );
+  const why = [...new Set(phrases)];
   const missing = count.required.flatMap(({ role, count: wanted }) => {
     const got = count.got.filter((one) => one.role === role).length;
     if (got >= wanted) return [];
     const message = `role ${JSON.stringify(role)} has ${got} of ${wanted} approvals of sha256:${setDigest}`;
-    return [
-      finding(
-        APPROVAL_RULE,
-        why.length === 0 ? message : `${message} (${why.join(', ')})`,
-        'ask a person who neither requested nor wrote the change to run countersign approve',
-      ),
-    ];
+    const usual = {
+      message: why.length === 0 ? message : `${message} (${why.join(', ')})`,
+      remedy:
+        near.size > 0
+          ? 'give approve and check the same --application, --revision and --delete, or approve the set of this check: countersign approve PATH --listing RECORD.set.txt'
+          : 'ask a person who neither requested nor wrote the change to run countersign approve',
+    };
+    const advice = isServerBehind(requirement, context) ? outOfDate(usual) : usual;
+    return [finding(APPROVAL_RULE, advice.message, advice.remedy)];
   });
   const isKnown =
     requester !== undefined && (requester.trust === 'verified' || requirement.requester === 'asserted');
@@ -288,6 +334,26 @@ export function approvalFindings(
       'sign the record with the key of a person in the Project (--record, --key), or set requester: asserted for the environment',
     ),
   ];
+}
+
+/** For each person who does not count but has approved the same objects in another set: how the latest such set differs. */
+function nearMisses(
+  { got, excluded }: ApprovalCount,
+  { given }: ApprovalRequirement,
+  context: ApprovalContext,
+): ReadonlyMap<string, string> {
+  if (context.set === undefined || !excluded.some(({ why }) => why === 'set')) return new Map();
+  const differenceOf = differenceFrom(context.set);
+  const others = given
+    .filter((one) => one.environment === context.environment && !isExpired(one, context) && !one.isRevoked)
+    .filter((one) => !got.some(({ person }) => person === one.person))
+    .sort((a, b) => Date.parse(a.time) - Date.parse(b.time) || bytewise(a.id, b.id));
+  return new Map(
+    others.flatMap((one) => {
+      const difference = differenceOf(one);
+      return difference === undefined ? [] : [[one.person, difference] as const];
+    }),
+  );
 }
 
 /** Whether a finding's `rule` is about approvals. Such findings concern the signatures, not the objects. */

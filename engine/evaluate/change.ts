@@ -8,8 +8,10 @@ import type { Delivery } from '../delivery/outcome.ts';
 import type { InventoryUsed } from '../inventory/inventory.ts';
 import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.ts';
 import type { Claims } from '../policy/input.ts';
+import type { SetHeading } from '../record/listing.ts';
 import type { RecordedProof, TrustLevel, Unrepeatable } from '../record/predicate.ts';
 import type { ObjectSet } from '../record/set.ts';
+import type { RecordedBinding } from './binding.ts';
 import type { Decision, Operation, Phase } from './decide/decision.ts';
 import type { Enforcement } from './decide/enforcement.ts';
 
@@ -21,6 +23,8 @@ export interface Change {
   readonly documents: readonly Document[];
   /** In a check: objects that are to be deleted. Absent if there are none. */
   readonly deletes?: readonly Document[];
+  /** In a check: the application and the revision of a set of version 2. */
+  readonly heading?: SetHeading;
   /** The files that the documents were read from, used to find positions. Empty at admission. */
   readonly sources: readonly Source[];
   /** Returns the JSON bytes of the AdmissionRequest without `object` and `oldObject`. Only native rules and stored inputs need them. */
@@ -118,6 +122,8 @@ export interface Evaluation {
   readonly asked?: ChangeOrigin;
   /** How approvals were counted. Absent if the environment requires none. */
   readonly approvalRule?: ApprovalCount;
+  /** For a check in an environment with approvals or protection: the digests that tie it to that environment. */
+  readonly binding?: RecordedBinding;
   /** SHA-256 (hex) of the statement of the allow that this evaluation revokes. */
   readonly revokes?: string;
 }

@@ -3,9 +3,11 @@
 // admission, on the real object.
 
 import { prepareStatements, type StatementContext } from '../approvals/apply.ts';
+import { splitObjectId } from '../delivery/ids.ts';
 import type { Document, ObjectId } from '../manifest/index.ts';
 import { objectOf } from '../record/set.ts';
 import { manifestFindings } from './decide/builtin.ts';
+import { objectId } from './decide/finding.ts';
 import type { ReviewedObject } from './object.ts';
 import type { EnvironmentRules } from './rules.ts';
 
@@ -25,6 +27,26 @@ export function nameOnly({ apiVersion, kind, name, namespace }: ObjectId): Docum
     index: 0,
     pointer: '',
   };
+}
+
+/** Adds deletes by their ids. An id has no version of the API, and neither has a listing, so any version stands in. */
+export function withRemovals(
+  deletes: readonly Document[] | undefined,
+  ids: readonly string[],
+): readonly Document[] | undefined {
+  const known = new Set(deletes?.map((one) => objectId(objectOf(one))));
+  const added = ids
+    .filter((id) => !known.has(id))
+    .map(splitObjectId)
+    .map(({ group, kind, namespace, name }) =>
+      nameOnly({
+        apiVersion: group === '' ? 'v1' : `${group}/v1`,
+        kind,
+        name,
+        ...(namespace !== '' && { namespace }),
+      }),
+    );
+  return added.length === 0 ? deletes : [...(deletes ?? []), ...added];
 }
 
 /**

@@ -3,6 +3,7 @@
 // command line, the webhook, audits and replays all go through `review`.
 import { hash } from 'node:crypto';
 import { type PreparedStatements, prepareStatements } from '../approvals/apply.ts';
+import { digestOfAll } from '../config/binding.ts';
 import { environmentOfNamespace, needsCluster } from '../config/namespaces.ts';
 import type { Project } from '../config/project.ts';
 import { EngineError } from '../error.ts';
@@ -15,6 +16,7 @@ import { reduceSecret } from '../record/secret.ts';
 import { listedDigest, listSet, type ObjectSet } from '../record/set.ts';
 import { writeStoredInputs } from '../replay/inputs.ts';
 import { actorToRecord, withActor } from './actor.ts';
+import { recordedBinding } from './binding.ts';
 import type { Change, Evaluation, Evaluator, ReviewFacts } from './change.ts';
 import { countRulesRun, internLists, passedOf } from './decide/builtin.ts';
 import { type Decision, decide } from './decide/decision.ts';
@@ -51,6 +53,14 @@ export function openProjectEvaluator(
   environments: ReadonlyMap<string, EnvironmentRules>,
 ): Evaluator {
   const everywhere = unionOf([...environments.values()], project);
+  const cluster = environmentOfNamespace(project, undefined)?.name;
+  // A set can bring an object without a namespace into its own environment. That must not evade the rules of the `clusterScoped` one.
+  const refusalByCluster = ({ delivery: _, ...change }: Change, facts: ReviewFacts) => {
+    const rules = cluster === undefined ? undefined : environments.get(cluster);
+    if (rules === undefined) return undefined;
+    const evaluation = review(rules, change, facts);
+    return evaluation.decision.verdict === 'allow' ? undefined : evaluation;
+  };
   return {
     review: (change, facts) => {
       const { namespace } = change;
@@ -59,7 +69,9 @@ export function openProjectEvaluator(
       const placed = change.delivery?.placement;
       const environment = placed === undefined ? environmentOf(change, project) : placed.environment;
       const rules = environment === undefined ? undefined : environments.get(environment);
-      if (rules !== undefined) return review(rules, change, facts);
+      const isTaken = namespace === undefined && environment !== cluster && change.operation !== 'DELETE';
+      if (rules !== undefined)
+        return (isTaken ? refusalByCluster(change, facts) : undefined) ?? review(rules, change, facts);
       if (placed !== undefined && environment === undefined)
         return review(unionOf([], project), change, facts);
       const isReaching = namespace === undefined && project.unmapped === 'warn';
@@ -117,9 +129,19 @@ function reviewWith(
   const addLocations = findingLocator(change);
   const intern = internLists();
   // `standing` has the signed statements in force. Only they need the digest of the whole set before the objects are evaluated.
+  const binding = change.phase === 'check' ? rules.binding : undefined;
   const listed = rules.standing === undefined ? undefined : setOf(change);
-  const at = { environment: rules.environment?.name, change, setDigest: listed?.digest ?? '', time };
-  const statements = prepareStatements(rules.standing, at);
+  const at = {
+    environment: rules.environment?.name,
+    change,
+    setDigest: listed?.digest ?? '',
+    set: listed,
+    time,
+  };
+  const statements = prepareStatements(rules.standing, {
+    ...at,
+    ...(binding && { policiesDigest: digestOfAll(binding.policies), loadedMs: rules.loadedMs }),
+  });
   const withSet = reviewSet(rules, change.documents, inputOptions, time);
   const about = { rules, change, inputOptions, time, statements, withSet, unmapped };
   const reviewed = change.documents.map((document, index) => {
@@ -142,8 +164,8 @@ function reviewWith(
   });
 }
 
-const setOf = ({ documents, deletes, operation, phase }: Change): ObjectSet =>
-  listSet(documents, operation === 'DELETE', { shouldCache: phase !== 'admission', deletes });
+const setOf = ({ documents, deletes, heading, operation, phase }: Change): ObjectSet =>
+  listSet(documents, operation === 'DELETE', { shouldCache: phase !== 'admission', deletes, heading });
 
 /** The operations that a verdict covers. A check cannot know whether an object exists already, so it covers both CREATE and UPDATE. */
 function operationsOf({ phase, operation, deletes }: Change): Decision['operations'] {
@@ -201,6 +223,8 @@ function evaluationOf(rules: EnvironmentRules, change: Change, results: ReviewRe
     ...(asked && { asked }),
     ...(change.delivery && { delivery: change.delivery }),
     ...(statements.approvalRule && { approvalRule: statements.approvalRule }),
+    ...(change.phase === 'check' &&
+      rules.binding && { binding: recordedBinding(rules.binding, statements.approvalRule) }),
     ...boundsOf(rules.environment, decision, { time, endsAt }),
     ...(hasEnforcement && marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),
     ...(existing.length > 0 && { existing }),

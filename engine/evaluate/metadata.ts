@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds the application and the revision (`check --application`, `--revision`) to an evaluation, so that its record names them.
-import { fieldOf, textField } from '../manifest/index.ts';
+import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
 import type { Evaluation, Revision } from './change.ts';
 
 export const APPLICATION = /^[A-Za-z0-9][\w./-]{0,127}$/;
@@ -17,25 +17,27 @@ export interface ChangeMetadata {
   readonly bundle?: true;
 }
 
-/** Adds the stated fields. A record gets them only on request, so that earlier versions of Countersign can read all other records. */
+/**
+ * Adds the stated fields. A record gets them only on request, so that earlier versions of Countersign can read all other records. A set of
+ * version 2 has them in its heading, which approvers sign, so its record gets no others.
+ */
 export function withChangeMetadata(evaluation: Evaluation, stated: ChangeMetadata): Evaluation {
-  const { application } = stated;
-  const revision = revisionOf(evaluation, stated);
+  const verified = verifiedCommit(evaluation.proved?.oidc);
+  const { application, revision: id } = evaluation.set.heading ?? {
+    application: stated.application,
+    revision: stated.revision ?? (stated.bundle && (verified ?? stated.checkout)),
+  };
+  const revision: Revision | undefined =
+    id === undefined
+      ? undefined
+      : {
+          system: COMMIT.test(id) ? 'git' : 'revision',
+          id,
+          trust: id === verified ? 'verified' : 'asserted',
+        };
   return { ...evaluation, ...(application !== undefined && { application }), ...(revision && { revision }) };
 }
 
-/** The stated revision. Without one, a change bundle gets the commit of a verified id token (`norm.sha`), or else of the checkout. */
-function revisionOf(
-  { proved }: Evaluation,
-  { revision, checkout, bundle }: ChangeMetadata,
-): Revision | undefined {
-  const commits = (proved?.oidc ?? []).map((token) => textField(fieldOf(token, 'norm'), 'sha') ?? '');
-  const verified = commits.find((commit) => COMMIT.test(commit));
-  const id = revision ?? (bundle === true ? (verified ?? checkout) : undefined);
-  if (id === undefined) return undefined;
-  return {
-    system: COMMIT.test(id) ? 'git' : 'revision',
-    id,
-    trust: id === verified ? 'verified' : 'asserted',
-  };
-}
+/** The commit that a verified id token names (`norm.sha`). */
+export const verifiedCommit = (tokens: readonly JsonObject[] = []): string | undefined =>
+  tokens.map((token) => textField(fieldOf(token, 'norm'), 'sha') ?? '').find((commit) => COMMIT.test(commit));

@@ -140,6 +140,12 @@ export interface DecisionPredicate {
     readonly because?: readonly Unrepeatable[];
   };
   readonly projectDigest?: Sha256;
+  /** With this digest of its environment's settings, a record outlives edits of the Project that cannot affect the environment. */
+  readonly settingsDigest?: Sha256;
+  /** The content of the policies that the Project lists, which the counted approvals bind. */
+  readonly policiesDigest?: Sha256;
+  /** The keys and logins by which the check knew the counted approvers. */
+  readonly approversDigest?: Sha256;
   readonly trustDigest?: Sha256;
   readonly contextDigest: Sha256;
   readonly policies: readonly {
@@ -147,7 +153,7 @@ export interface DecisionPredicate {
     readonly revision: string;
     readonly digest: Sha256;
     readonly sources: Sha256;
-    /** Only in protected environments. See `PolicyReference`. */
+    /** Only in environments with approvals or protection. See `PolicyReference`. */
     readonly content?: Sha256;
   }[];
   readonly evaluated: { readonly objects: number; readonly rules: number };
@@ -226,7 +232,16 @@ export function decisionOf(statement: Uint8Array): DecisionPredicate | EngineErr
   const [predicate, stated] = [at(value, 'predicate'), at(value, 'predicateType')];
   const type = stated === LARGE_PREDICATE_TYPE ? stated : DECISION_PREDICATE_TYPE;
   if (!isDecision(predicate, type)) return malformed(decisionFaults(predicate, type), type);
-  const { set } = predicate;
+  const { set, scope, change } = predicate;
+  // Approvers sign the heading, so the signer of the record must not be able to state anything else.
+  if (
+    set.heading !== undefined &&
+    (set.heading.application !== scope.application || set.heading.revision !== change?.id)
+  )
+    return new EngineError(
+      'RECORD_SHAPE',
+      'the application or the revision of the record is not that of its set',
+    );
   if (isLarge(set) || hash('sha256', writeListing(set), 'hex') === set.digest.sha256) return predicate;
   return new EngineError('RECORD_SHAPE', 'the objects in the record do not match its set digest');
 }

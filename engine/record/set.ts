@@ -6,6 +6,7 @@ import { EngineError } from '../error.ts';
 import { type FindingObject, objectId } from '../evaluate/decide/finding.ts';
 import { type Document, refuseUnlistable } from '../manifest/index.ts';
 import { groupOf } from '../schema/table.ts';
+import { type SetHeading, writeHeading } from './listing.ts';
 import { readObject } from './normal.ts';
 import { isUnnamedTest } from './unpinned.ts';
 
@@ -22,6 +23,8 @@ interface SetEntry {
 /** The objects of one change and the listing (`set.txt`) whose SHA-256 is the set digest. */
 export interface ObjectSet {
   readonly entries: readonly SetEntry[];
+  /** Absent in version 1 of the listing. */
+  readonly heading?: SetHeading;
   readonly listing: string;
   /** SHA-256 (hex) of `listing`. */
   readonly digest: string;
@@ -46,6 +49,8 @@ export interface ListSetOptions {
   readonly shouldCache?: boolean;
   /** Objects that are to be deleted, beside the others. */
   readonly deletes?: readonly Document[] | undefined;
+  /** Makes it a listing of version 2. */
+  readonly heading?: SetHeading | undefined;
 }
 
 /**
@@ -57,7 +62,7 @@ export interface ListSetOptions {
 export function listSet(
   documents: readonly Document[],
   isDelete: boolean,
-  { onProgress, shouldCache = true, deletes = [] }: ListSetOptions = {},
+  { onProgress, shouldCache = true, deletes = [], heading }: ListSetOptions = {},
 ): ObjectSet {
   documents.forEach(refuseUnlistable);
   deletes.forEach(refuseUnlistable);
@@ -71,8 +76,14 @@ export function listSet(
     })
     .concat(deletes.filter(isListed).map(entryOf))
     .sort((a, b) => bytewise(a.id, b.id) || ((a.digest ?? '') < (b.digest ?? '') ? -1 : 1));
-  const listing = entries.map((entry) => `${entry.digest ?? '-'}  ${entry.id}\n`).join('');
-  return { entries, listing, digest: hash('sha256', listing, 'hex') };
+  return setOfEntries(entries, heading);
+}
+
+/** The set of entries that are in order already. Without a heading, its listing has version 1. */
+export function setOfEntries(entries: readonly SetEntry[], heading?: SetHeading): ObjectSet {
+  const listing =
+    writeHeading(heading) + entries.map((entry) => `${entry.digest ?? '-'}  ${entry.id}\n`).join('');
+  return { entries, ...(heading && { heading }), listing, digest: hash('sha256', listing, 'hex') };
 }
 
 function entryOf(document: Document): SetEntry {

@@ -10,7 +10,7 @@ import { type Finding, objectId } from '../evaluate/decide/finding.ts';
 import { KUBERNETES_MINOR } from '../schema/table.ts';
 import { canonicalText, isAscending } from './canonical.ts';
 import { evidenceOf } from './evidence.ts';
-import { LARGE_PREDICATE_TYPE, type Sha256 } from './listing.ts';
+import { headingOf, LARGE_PREDICATE_TYPE, type Sha256 } from './listing.ts';
 import { DECISION_PREDICATE_TYPE, type RecordedProof, refuseMalformed } from './predicate.ts';
 
 const STATEMENT_TYPE = 'https://in-toto.io/Statement/v1';
@@ -176,7 +176,7 @@ function predicateOf(
   { engine, inputs }: RecordContext,
   { most, version }: { readonly most: number; readonly version: Version },
 ): unknown {
-  const { decision, requester, delivery } = evaluation;
+  const { decision, requester, delivery, binding } = evaluation;
   const { projectDigest, trustDigest, environment } = decision;
   const { evidence, omittedEvidence } = evidenceOf(evaluation.proved ?? {}, most);
   const { findings, omittedFindings } = findingPart(decision.findings, most);
@@ -184,6 +184,7 @@ function predicateOf(
     actor: actorPart(evaluation),
     approval: delivery?.approval === undefined ? undefined : sha256(delivery.approval),
     approvalRule: approvalOf(evaluation),
+    approversDigest: binding?.approversDigest === undefined ? undefined : sha256(binding.approversDigest),
     basis: decision.basis ?? 'policy',
     change: evaluation.revision && {
       id: evaluation.revision.id,
@@ -213,6 +214,7 @@ function predicateOf(
     passed: decision.passed,
     phase: decision.phase,
     policies: decision.policies.map(policyPart),
+    policiesDigest: binding && sha256(binding.policiesDigest),
     previous: previousPart(evaluation),
     projectDigest: projectDigest === undefined ? undefined : sha256(projectDigest),
     request: requester && requestPart(requester),
@@ -225,6 +227,7 @@ function predicateOf(
       operations: decision.operations,
     },
     set: version.set,
+    settingsDigest: binding && sha256(binding.settingsDigest),
     startBy: evaluation.startBy,
     time: decision.time,
     trustDigest: trustDigest === undefined ? undefined : sha256(trustDigest),
@@ -289,13 +292,18 @@ function setPart({ decision, set }: Evaluation): unknown {
   return {
     deletes: deletes.length === 0 ? undefined : deletes,
     digest: sha256(decision.setDigest),
+    heading: set.heading && headingOf(set.heading),
     objects,
   };
 }
 
-function countedPart({ decision, set: { entries } }: Evaluation): unknown {
+function countedPart({ decision, set: { entries, heading } }: Evaluation): unknown {
   const objects = entries.filter(({ digest }) => digest !== undefined).length;
-  return { counts: { deletes: entries.length - objects, objects }, digest: sha256(decision.setDigest) };
+  return {
+    counts: { deletes: entries.length - objects, objects },
+    digest: sha256(decision.setDigest),
+    heading: heading && headingOf(heading),
+  };
 }
 
 /** `sha256:<hex>` as in-toto writes it. */

@@ -20,6 +20,7 @@ import { isSopsSecret } from '../evaluate/sops.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
 import { type FileType, fileContent } from '../manifest/index.ts';
 import { isNative } from '../policy/rule.ts';
+import type { SetHeading } from '../record/listing.ts';
 import type { Unrepeatable } from '../record/predicate.ts';
 import { isHidden } from '../record/redact.ts';
 import { isSecret } from '../record/secret.ts';
@@ -31,7 +32,7 @@ const API_VERSION = 'countersign.dev/v1alpha1';
 interface StoredRules
   extends Pick<
     EnvironmentRules,
-    'enforcement' | 'existing' | 'exemptions' | 'isEvaluatedAsBefore' | 'actors'
+    'enforcement' | 'existing' | 'exemptions' | 'isEvaluatedAsBefore' | 'actors' | 'binding'
   > {
   readonly environment?: EvaluatedEnvironment;
   /** The severity from which denials blocked. Absent if all of them did, as in inputs of earlier versions. */
@@ -96,6 +97,7 @@ interface StoredInputsJson {
   readonly trustDigest?: string;
   readonly documents: readonly StoredDocument[];
   readonly deletes?: readonly StoredDocument[];
+  readonly heading?: SetHeading;
   /** Marks that custom kinds were searched for images too. Without the mark, a replay reads the objects as earlier versions did. */
   readonly workloads?: 'all';
   /**
@@ -137,13 +139,17 @@ export function writeStoredInputs({ change, rules, decision, unmapped }: Evaluat
     ...(decision.trustDigest === undefined ? {} : { trustDigest: decision.trustDigest }),
     documents: change.documents.map(documentToStore),
     ...(change.deletes === undefined ? {} : { deletes: change.deletes.map(documentToStore) }),
+    ...(change.heading === undefined ? {} : { heading: change.heading }),
     workloads: 'all',
     ...(phase === 'check' ? {} : { controllers: 'known' }),
     ...(placement === undefined ? {} : { placement }),
     ...(lineage === undefined ? {} : { lineage }),
     ...(change.scaled === undefined ? {} : { scaled: change.scaled }),
     ...(change.delivery === undefined ? {} : { delivery: change.delivery }),
-    bench: rulesToStore(rules, { unmapped, standing: standingAt(rules, decision) }),
+    bench: {
+      ...rulesToStore(rules, { unmapped, standing: standingAt(rules, decision) }),
+      ...(phase === 'check' && rules.binding && { binding: rules.binding }),
+    },
   };
   // `Buffer.from` may return a slice of Node's shared pool, and the whole pool would then be sent to another thread.
   const bytes = new TextEncoder().encode(JSON.stringify(written));
@@ -258,6 +264,7 @@ export function readStoredInputs(bytes: Uint8Array): ParsedInputs {
       })),
       sources: [],
       ...(value.deletes === undefined ? {} : { deletes: value.deletes.map(documentOf) }),
+      ...(value.heading === undefined ? {} : { heading: value.heading }),
       ...(placement === undefined ? {} : { placement }),
       ...(lineage === undefined ? {} : { lineage }),
       ...(value.scaled === undefined ? {} : { scaled: value.scaled }),

@@ -6,6 +6,7 @@ import type { CustomKind } from '../../engine/config/project.ts';
 import { EngineError, type Source } from '../../engine/index.ts';
 import type { Document } from '../../engine/manifest/index.ts';
 import { inNamespace, scopesOf } from '../../engine/record/listable.ts';
+import { type FindList, objectsOf, writeListing } from '../../engine/record/listing.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import type { Check } from '../../engine/record/prove.ts';
 import { type ListSetOptions, listSet, type ObjectSet } from '../../engine/record/set.ts';
@@ -41,6 +42,21 @@ export function environmentOfRecord(
   if (name === undefined) return undefined;
   const own = declared.find((one) => one.name === name);
   return own ?? { name, ...(namespaces === undefined ? {} : { namespaces }) };
+}
+
+/**
+ * The subjects to compare manifests with. Deletes and a heading have no manifests, so a record with them is compared by a listing of only its
+ * applied objects.
+ * @throws {EngineError} RECORD_LIST
+ */
+export function appliedSubjects(
+  { phase, scope, set }: DecisionPredicate,
+  signed: Subjects,
+  lists: FindList,
+): Subjects {
+  const hasMore = set.heading !== undefined || (phase === 'check' && scope.operations.includes('DELETE'));
+  if (!hasMore) return signed;
+  return [{ digest: { sha256: hash('sha256', writeListing({ objects: objectsOf(set, lists).objects })) } }];
 }
 
 /**

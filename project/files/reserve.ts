@@ -20,7 +20,8 @@ import { stagePath } from '../../base/files/atomic.ts';
 export const isBundle = (text: string): boolean =>
   text === '' || text.startsWith('{"mediaType":"application/vnd.dev.sigstore.bundle');
 /** Whether a file's text is empty or an earlier listing: one line for each object of a record, with its digest and its name. */
-export const isListing = (text: string): boolean => /^(?:(?:[0-9a-f]{64}|-) {2}.+\n)*$/.test(text);
+export const isListing = (text: string): boolean =>
+  /^(?:(?:[0-9a-f]{64}|-|version|application|revision) {2}[^\n]+\n)*$/.test(text);
 
 /** An output file that is created before its content is known. */
 export interface ReservedFile {

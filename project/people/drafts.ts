@@ -10,6 +10,8 @@ import {
   type SignedOf,
   scopeDigest,
 } from '../../engine/approvals/index.ts';
+import type { ApprovedOutline } from '../../engine/approvals/outline.ts';
+import { settingsDigestOf } from '../../engine/config/binding.ts';
 import { isAmong } from '../../engine/config/people.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import type { Severity } from '../../engine/index.ts';
@@ -63,16 +65,44 @@ const approving = (
   ...(comment === undefined ? {} : { comment }),
 });
 
+/**
+ * The fields that bind the approval of a set to its environment instead of the whole Project. `policiesDigest` comes from the evaluation
+ * that the approver saw. The record of an earlier version has none, and its pipeline would refuse these fields.
+ */
+export function bindingFields(
+  policiesDigest: string | undefined,
+  { project, environment }: Pick<DraftContext, 'project' | 'environment'>,
+): Pick<Predicates['approval'], 'settingsDigest' | 'policiesDigest'> {
+  const settingsDigest = settingsDigestOf(project, environment.name);
+  if (settingsDigest === undefined || policiesDigest === undefined) return {};
+  return { settingsDigest: { sha256: settingsDigest }, policiesDigest: { sha256: policiesDigest } };
+}
+
 /** The approval of a set. `set` is its digest in hex: the SHA-256 of `set.txt`, which lists its objects. */
 export function approvalDraft(
-  { set, role, ...parts }: ApprovalExtras & { readonly set: string; readonly role: string },
+  {
+    set,
+    role,
+    outline,
+    policiesDigest,
+    ...parts
+  }: ApprovalExtras & {
+    readonly policiesDigest: string | undefined;
+    readonly set: string;
+    readonly role: string;
+    readonly outline?: ApprovedOutline | undefined;
+  },
   context: DraftContext,
 ): Draft<'approval'> {
   const end = new Date(context.now.getTime() + APPROVAL_DAYS * 86_400_000).toISOString();
   return {
     kind: 'approval',
     subject: [{ name: 'set.txt', digest: { sha256: set } }],
-    predicate: approving(role, end, parts, context),
+    predicate: {
+      ...approving(role, end, parts, context),
+      ...bindingFields(policiesDigest, context),
+      ...(outline && { outline }),
+    },
     checkSigner: onlyRole(role, 'approve', context),
   };
 }

@@ -71,7 +71,7 @@ export const SUITES: readonly Suite[] = [
   }),
   cluster({
     name: 'installation and recovery',
-    parts: ['chart', 'manifests', 'registration', 'coverage', 'recovery'],
+    parts: ['chart', 'manifests', 'registration', 'coverage', 'recovery', 'guard'],
     about: [...CLUSTER, 'deploy', 'cli/doctor'],
     minutes: 10,
   }),
@@ -83,11 +83,12 @@ export const SUITES: readonly Suite[] = [
   }),
   cluster({
     name: 'approved content, and a week of life',
-    parts: ['delivery', 'binding', 'actors', 'content', 'week'],
+    parts: ['delivery', 'binding', 'signed-deletes', 'actors', 'content', 'unpinned', 'week'],
     about: [
       ...DELIVERY,
       'engine/delivery/actor',
       'engine/delivery/compare',
+      'engine/record/unpinned.ts',
       'webhook/admission/owners',
       'docs/start/protected-environment.md',
       'docs/reference/delivery.md',

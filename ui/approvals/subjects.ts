@@ -3,9 +3,11 @@
 // reported as not found.
 
 import type { AnySignedStatement, GatheredStatements } from '../../engine/approvals/index.ts';
+import { type ApprovedOutline, outlineOf } from '../../engine/approvals/outline.ts';
 import { SEVERITIES } from '../../engine/evaluate/decide/finding.ts';
 import { EngineError } from '../../engine/index.ts';
 import { type DecisionPredicate, decisionOf, type RecordedFinding } from '../../engine/record/predicate.ts';
+import { listedIn } from '../changes/listing.ts';
 import { proverFor, readAndVerify } from '../decisions/index.ts';
 import { type WaiverRequest, waiverRequests } from '../people/index.ts';
 import {
@@ -43,6 +45,8 @@ export interface ChangeSubject {
   readonly change: Change;
   /** The record of its latest check. */
   readonly decision: DecisionPredicate;
+  /** What an approval repeats of a set of version 2. Undefined for version 1, and if this server lacks the listing. */
+  readonly outline?: ApprovedOutline | undefined;
   /** The approvals that a new check would count. */
   readonly approvals: ApprovalState;
   /** Why that record does not verify; undefined if it does. */
@@ -56,7 +60,8 @@ export async function changeAt(site: Site, visit: SubjectRequest): Promise<Chang
   const decision = change && (await site.changes.detailOf(change))?.decision;
   if (change === undefined || decision === undefined) throw notFound('the change');
   const [approvals, fault] = [await site.people.approvalsOf(decision), await faultOf(site, change)];
-  return { change, decision, approvals, fault };
+  const listed = decision.set.heading && listedIn(decision, site.place.state);
+  return { change, decision, approvals, fault, outline: listed && outlineOf(listed) };
 }
 
 /** Verifies the record of a change. A record without a ledger entry comes from a change bundle, which the server has already verified. */

@@ -108,4 +108,5 @@ const outlineOf = ({ set, scope }: DecisionPredicate, listed: ListedObjects | un
     ...(scope.application !== undefined && { application: scope.application }),
     objects: new Map(listed.objects.map(({ id, digest }) => [id, { digest: digest.sha256 }])),
     deletes: new Set(listed.deletes),
+    ...(set.heading && { heading: set.heading }),
   };

@@ -49,6 +49,8 @@ export type Diff =
       /** The objects that did not fit on this page, counted by list: `lines` (new and changed), `deleted`, `gone` and `same`. */
       readonly further: ReadonlyMap<ListName, number>;
       readonly hasSecrets: boolean;
+      /** Set for a set of version 2, which lets go of no object that it only leaves out. */
+      readonly keepsGone?: true;
     };
 
 export interface DiffRequest {
@@ -86,6 +88,7 @@ export function compareSets({ state, now, before, view = {} }: DiffRequest): Dif
     view,
     objects: lists.flatMap(({ shown }) => shown),
     further: new Map(lists.map(({ list, further }) => [list, further])),
+    ...(is.heading && { keepsGone: true }),
     hasSecrets: is.objects.some(({ id }) => id.startsWith('/Secret/')),
   };
 }

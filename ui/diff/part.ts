@@ -149,7 +149,7 @@ function namesPart(diff: DiffWithAddress, state: ObjectState & ListName): Part {
   if (names.length === 0) return undefined;
   const all = diff.counts[state];
   const count = `${names.length === all ? '' : `${names.length} of `}${plural(all, 'object')}`;
-  const gone = html`<p>The earlier set had these objects. This change does not ask to delete them.</p>`;
+  const gone = html`<p>The earlier set had these objects. This change does not ask to delete them. ${diff.keepsGone ? 'They stay approved and protected.' : 'In a protected environment, anybody may delete them once the earlier set is replaced.'}</p>`;
   return fold(
     html`<span><b>${capitalised(WORDS[state])}</b></span><span class="num">${count}</span>`,
     html`<div class="inside">${state === 'gone' ? gone : undefined}<ul>${names}</ul>${furtherPart(diff, state, names.length)}</div>`,

@@ -5,12 +5,13 @@
 // - sources/ fetches and verifies change bundles. catalogues.ts prepares their sets, arrivals.ts logs them, and ages.ts words their age.
 // - controller.ts runs the background loop, with the cluster's identity.ts and definitions.ts.
 // - timekeeper.ts advances the timelines. journal.ts stores them, and event_reader.ts reads them from the ledger (reading_worker.ts).
+// - cluster/ reads the objects back and reports drift, with the help of the notes.ts that admissions leave.
 // - adoption/ turns running objects into a first set, for `countersign adopt`.
 
 import { waitAtMost } from '../../base/async.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
-import type { Approvals, ApprovedSet } from '../../engine/delivery/bundle/set.ts';
-import { splitObjectId } from '../../engine/delivery/ids.ts';
+import type { ApprovedSet, Refusal } from '../../engine/delivery/bundle/set.ts';
+import type { UnreadableResource } from '../../engine/delivery/drift/predicates.ts';
 import type { Connection } from '../../kube/index.ts';
 import type { Host, Notifier } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
@@ -21,7 +22,7 @@ import { parseReview } from '../admission/review.ts';
 import { WebhookError } from '../error.ts';
 import type { Gauges } from '../observability/gauges.ts';
 import type { Log } from '../observability/log.ts';
-import type { Registration } from '../registration/registration.ts';
+import type { Registration, RegistrationSettings } from '../registration/registration.ts';
 import { describeAges } from './ages.ts';
 import { logArrivals } from './arrivals.ts';
 import { openCatalogues } from './catalogues.ts';
@@ -30,6 +31,7 @@ import { checkAdmissionDelivery, uncheckedApprovalsWarning } from './deliver.ts'
 import {
   environmentOfRequest,
   evaluatedEnvironments,
+  namesWithoutNamespace,
   type ProtectionSettings,
   protectedEnvironments,
 } from './protection.ts';
@@ -44,6 +46,12 @@ export interface Deliveries {
   published(): readonly StatementFile[];
   /** The change bundles that the record sources hold. */
   sets(): readonly ApprovedSet[];
+  readonly heldSets: DeliveryController['heldSets'];
+  /** The resources that the server must read in order to confirm sets and find drift, and cannot. */
+  unreadable(): readonly (UnreadableResource & { readonly environment: string })[];
+  readonly compareAfter: DeliveryController['compareAfter'];
+  /** Why no new set may start in a protected environment: a record source has failed for too long. */
+  staleSource(): Refusal | undefined;
   /**
    * Starts to maintain the timelines, and waits up to 30 seconds for their first read. `onStatements` is called when `published` changes.
    */
@@ -60,6 +68,7 @@ export interface DeliverySettings {
   };
   readonly ledger: LedgerLocation;
   readonly connection?: Connection | undefined;
+  readonly registration?: RegistrationSettings | undefined;
   readonly system: Host & Notifier;
   readonly reports: { readonly log: Log };
 }
@@ -68,7 +77,7 @@ export interface DeliverySettings {
 export interface DeliveriesOptions {
   readonly gauges: Gauges;
   readonly place: PlacementResolver['place'];
-  readonly registration: Pick<Registration, 'useKinds' | 'isSent'>;
+  readonly registration: Pick<Registration, 'useNames' | 'environmentNaming' | 'isSent'>;
   /** Called when the statements or the change bundles of the record sources have changed. */
   readonly onPublished?: (() => void) | undefined;
 }
@@ -92,6 +101,11 @@ export function openDeliveries(
   let started: { readonly ledger: OpenLedger; readonly onStatements: () => void } | undefined;
   let controller: DeliveryController | undefined;
   let sets: readonly ApprovedSet[] = [];
+  // The chart gives the service account the name of the webhook configuration.
+  const account = settings.connection && {
+    namespace: settings.connection.namespace,
+    name: settings.registration?.configuration?.name ?? 'countersign',
+  };
   const arrived = logArrivals(log);
   const sources = openRecordSources({
     ...{
@@ -107,13 +121,18 @@ export function openDeliveries(
       onPublished?.();
     },
     onChange: async (approvals) => {
-      registration.useKinds(kindsOf(approvals));
+      registration.useNames(namesWithoutNamespace(approvals));
       await catalogues.use(approvals, protection === undefined ? [] : protectedEnvironments(protection));
       arrived(approvals.sets);
       sets = approvals.sets;
       onPublished?.();
     },
   });
+  gauges.publish('cluster_connection', () => controller && Number(api !== undefined));
+  gauges.publish('drift_objects', () => controller?.drift());
+  gauges.publish('unreadable_resources', () =>
+    controller?.unreadable().map(([name, all]) => [name, all.length]),
+  );
   gauges.publish('incomplete_sets', () => controller?.incomplete());
   gauges.publish('watch_age_seconds', () => controller?.ages().map(([name, ms]) => [name, ms / 1000]));
 
@@ -127,9 +146,18 @@ export function openDeliveries(
     )
       return;
     controller ??= startDeliveryController({
-      ...{ api, location: settings.ledger, ledger: started.ledger, catalogues, log, now },
+      ...{
+        connection: settings.connection,
+        place,
+        location: settings.ledger,
+        ledger: started.ledger,
+        catalogues,
+        log,
+        now,
+      },
       protection: () => protection ?? first,
       isSent: registration.isSent,
+      server: () => ({ staleSource: sources.stale(), account }),
     });
     await waitAtMost(controller.runOnce(), FIRST_MS);
   }
@@ -137,6 +165,13 @@ export function openDeliveries(
   return {
     published: sources.statements,
     sets: () => sets,
+    heldSets: (environment) => controller?.heldSets(environment),
+    unreadable: () =>
+      (controller?.unreadable() ?? []).flatMap(([environment, all]) =>
+        all.map((one) => ({ ...one, environment })),
+      ),
+    compareAfter: (gap) => controller?.compareAfter(gap),
+    staleSource: () => controller && sources.stale(),
     async deliver(body, placement) {
       const current = protection;
       if (current === undefined || !needsBody) return undefined;
@@ -158,7 +193,7 @@ export function openDeliveries(
     },
     async use(next) {
       const isNew = next?.found.project.digest !== protection?.found.project.digest;
-      protection = next;
+      protection = next && { ...next, environmentNaming: registration.environmentNaming };
       if (next === undefined) return;
       const environments = protectedEnvironments(next);
       needsBody =
@@ -168,7 +203,7 @@ export function openDeliveries(
       const cluster = next.found.project.environments.find((one) => one.cluster !== undefined)?.cluster;
       await Promise.all([
         isNew && runController(),
-        sources.use({ found: next.found, environments, cluster, policies: next.policies }),
+        sources.use({ found: next.found, environments, cluster, policies: next.policies, loads: next.loads }),
       ]);
     },
     start(ledger, onStatements) {
@@ -184,16 +219,4 @@ export function openDeliveries(
 }
 
 const NO_CONNECTION =
-  'an environment requires a record, and this server cannot ask the API server who owns a pod: to protect a cluster, add --in-cluster or --kubeconfig FILE';
-
-/** The Kubernetes kinds in the sets, which the API server must send to the webhook. An invalid change bundle cannot add a kind. */
-function kindsOf({ sets }: Approvals): readonly { readonly group: string; readonly kind: string }[] {
-  const ids = sets
-    .filter(({ refusal }) => refusal === undefined)
-    .flatMap(({ objects, deletes }) => [...objects.keys(), ...deletes]);
-  return [
-    ...new Map(
-      ids.map(splitObjectId).map(({ group, kind }) => [`${group}/${kind}`, { group, kind }]),
-    ).values(),
-  ];
-}
+  'an environment requires a record, and this server cannot ask the API server who owns a pod, or what is stored: to protect a cluster, add --in-cluster or --kubeconfig FILE';

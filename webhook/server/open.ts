@@ -105,7 +105,16 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   }));
   // `recording` signs records and appends them to the ledger. `coverage` records the periods in which changes could pass unchecked, and
   // queues the records that are stored after their response.
-  const coverage = openCoverage({ state, recording, keeper, scope: registration.scope, gauges, log, now });
+  const coverage = openCoverage({
+    state,
+    recording,
+    keeper,
+    scope: registration.scope,
+    onEnded: deliveries.compareAfter,
+    gauges,
+    log,
+    now,
+  });
   // Index 1 closes the ledger after the evaluators, which write to it, and before `keeper`, the writer of the stored inputs.
   closing.splice(1, 0, coverage.close, () => recording.close());
   const reread = (): Promise<void> =>

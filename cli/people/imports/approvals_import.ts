@@ -13,6 +13,7 @@ import {
   predicateTypeOfKind,
 } from '../../../engine/approvals/index.ts';
 import { DEFAULT_IMPORT_HOURS, personOfIdentity } from '../../../engine/config/people.ts';
+import { bindingFields } from '../../../project/people/drafts.ts';
 import { gatherFor, statementsFolder } from '../../../project/people/standing.ts';
 import type { Args, Command } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
@@ -263,9 +264,14 @@ async function sign(
         environment: context.environment.name,
         role: change.role,
         projectDigest: { sha256: context.found.project.digest },
+        ...bindingFields(set.policiesDigest, {
+          project: context.found.project,
+          environment: context.environment,
+        }),
         time: context.io.now().toISOString(),
         expires,
         imported: importedOf(approval, job),
+        ...(set.outline && { outline: set.outline }),
       },
     },
     out,

@@ -5,9 +5,11 @@
 import { verifyRecord } from '../../../attest/index.ts';
 import { oneLine } from '../../../base/escape/log.ts';
 import { isApprovalRule } from '../../../engine/approvals/index.ts';
+import { type ApprovedOutline, outlineOf } from '../../../engine/approvals/outline.ts';
+import { isSetNotice } from '../../../engine/evaluate/decide/notices.ts';
 import { objectId } from '../../../engine/index.ts';
 import type { JsonValue } from '../../../engine/manifest/index.ts';
-import { objectsOf } from '../../../engine/record/listing.ts';
+import { objectsOf, readListing } from '../../../engine/record/listing.ts';
 import { DECISION_TYPES, type DecisionPredicate, readDecision } from '../../../engine/record/predicate.ts';
 import { refuseDuplicates } from '../../../engine/record/set.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
@@ -17,14 +19,20 @@ import { listsBeside } from '../../../project/ledger/lists.ts';
 import { trustOf } from '../../../project/people/standing.ts';
 import { countKinds, inReviewOrder, STATES, type StatedObject } from '../../../reports/html/report/kinds.ts';
 import { UsageError } from '../../exit.ts';
+import { noticeLines } from '../../output/text/notices.ts';
 import type { SigningContext } from '../signing.ts';
 import { differences } from './differences.ts';
 import { type EarlierSet, storedObjectsById } from './effective.ts';
+import { namedVersion } from './version.ts';
 
 /** The content of a set. Digests are lower-case hex SHA-256. */
 export interface ShownSet {
   readonly digest: string;
   readonly verdict: string;
+  /** The digest of the policies that evaluated the set. Absent in a record that binds the whole Project. */
+  readonly policiesDigest?: string | undefined;
+  /** Only for a set of version 2. */
+  readonly outline?: ApprovedOutline | undefined;
   /** An object without a digest is to be deleted. */
   readonly objects: readonly { readonly id: string; readonly digest?: string }[];
   readonly images: readonly string[];
@@ -36,8 +44,19 @@ export interface ShownSet {
   readonly objectOf?: (id: string) => JsonValue | undefined;
 }
 
-/** Evaluates manifests as `check` does. @throws the errors of `check` */
-export async function setOfManifests({ found, environment, args, io }: SigningContext): Promise<ShownSet> {
+/**
+ * Evaluates manifests as `check` does.
+ * @param isRejected a rejection of the bare objects holds under every application and revision, so it needs no set of version 2
+ * @throws the errors of `check`
+ */
+export async function setOfManifests(
+  { found, environment, args, io }: SigningContext,
+  isRejected = false,
+): Promise<ShownSet> {
+  const { version2, digest: listed } = namedVersion(
+    args,
+    environment.implicitDeletes === 'deny' && !isRejected,
+  );
   // Loaded only if there is a set to evaluate.
   const { evaluateCheck } = await import('../../check/evaluate.ts');
   const installation = findInstallation();
@@ -47,6 +66,7 @@ export async function setOfManifests({ found, environment, args, io }: SigningCo
     failOn: 'fail',
     key: undefined, // no record is signed
     isApproved: true, // read the objects as for a record, so that the set gets the same digest
+    version2,
     installation,
     reader,
     found,
@@ -58,6 +78,11 @@ export async function setOfManifests({ found, environment, args, io }: SigningCo
   const { decision, set } = evaluation;
   // No record can be made of such a set, so nobody can approve it.
   refuseDuplicates(set);
+  if (listed !== undefined && listed !== set.digest)
+    throw new UsageError(
+      `the objects are not those of --listing: they make the set sha256:${set.digest}, not sha256:${listed}`,
+      'check out the commit of the check, and use its paths and flags for rendering; --previous with that file shows which objects differ',
+    );
   // Findings about missing approvals are left out, because this command gives the approval.
   const findings = decision.findings.filter(({ rule }) => !isApprovalRule(rule));
   let stored: ReturnType<typeof storedObjectsById> | undefined;
@@ -68,13 +93,20 @@ export async function setOfManifests({ found, environment, args, io }: SigningCo
   return {
     objectOf,
     digest: set.digest,
+    outline: outlineOf(readListing(set.listing) ?? { objects: [] }),
     verdict: verdictOf(decision),
+    policiesDigest: evaluation.binding?.policiesDigest,
     objects: set.entries,
     images: evaluation.images().map(({ ref }) => ref),
-    findings: findings.map(
-      ({ result, rule, object, message, waiver }) =>
-        `${result}: ${rule}: ${objectId(object)}: ${message}${waiver === undefined ? '' : ` (waived by sha256:${waiver})`}`,
-    ),
+    findings: [
+      ...findings
+        .filter((one) => !isSetNotice(one))
+        .map(
+          ({ result, rule, object, message, waiver }) =>
+            `${result}: ${rule}: ${objectId(object)}: ${message}${waiver === undefined ? '' : ` (waived by sha256:${waiver})`}`,
+        ),
+      ...noticeLines(findings.filter(isSetNotice)),
+    ],
   };
 }
 
@@ -115,9 +147,12 @@ export function setOfRecord(path: string, { found, environment, io }: SigningCon
  */
 function shownSet(decided: DecisionPredicate, path: string): ShownSet {
   const { set, images, omittedImages, findings, omittedFindings = [], verdict } = decided;
-  const { objects, deletes = [] } = objectsOf(set, listsBeside(path));
+  const listed = objectsOf(set, listsBeside(path));
+  const { objects, deletes = [] } = listed;
   return {
     digest: set.digest.sha256,
+    outline: outlineOf(listed),
+    policiesDigest: decided.policiesDigest?.sha256,
     verdict: verdictOf({ verdict, findings: [...findings, ...omittedFindings] }),
     objects: [
       ...objects.map(({ id, digest }) => ({ id, digest: digest.sha256 })),
@@ -127,8 +162,9 @@ function shownSet(decided: DecisionPredicate, path: string): ShownSet {
     ...(omittedImages === undefined ? {} : { omittedImages: omittedImages.count }),
     findings: [
       ...findings
-        .filter(({ rule }) => !isApprovalRule(rule))
+        .filter((one) => !isApprovalRule(one.rule) && !isSetNotice(one))
         .map(({ result, rule, object }) => `${result}: ${rule}: ${object}`),
+      ...noticeLines(findings.filter(isSetNotice)),
       ...omittedFindings.map(({ result, rule, count }) => `${result}: ${rule}: ${count} more objects`),
     ],
   };
@@ -146,7 +182,7 @@ export function setText(set: ShownSet, before: EarlierSet | undefined, isScreen 
     changed: 'changed',
     deleted: 'delete',
     new: before ? 'new' : 'object',
-    gone: 'gone',
+    gone: set.outline === undefined ? 'gone' : 'stays',
     same: 'same',
   };
   const stated = [
@@ -167,6 +203,7 @@ export function setText(set: ShownSet, before: EarlierSet | undefined, isScreen 
   const kinds = isLong ? kindLines(ordered, before !== undefined) : [];
   return `${[
     `set sha256:${set.digest}: ${set.verdict}`,
+    ...(set.outline === undefined ? [] : headingLines(set.outline)),
     ...(before === undefined ? [] : [`compared with ${before.title}:`]),
     ...kinds,
     ...ordered.flatMap(({ id, state }) => [
@@ -179,6 +216,11 @@ export function setText(set: ShownSet, before: EarlierSet | undefined, isScreen 
     ...(isScreen ? kinds : []),
   ].join('\n')}\n`;
 }
+
+const headingLines = ({ application, revision }: ApprovedOutline): readonly string[] => [
+  application === undefined ? 'no application' : `application ${oneLine(application)}`,
+  revision === undefined ? 'no revision' : `revision ${oneLine(revision)}`,
+];
 
 /** One line for each kind: `kind RoleBinding (access rights): 1 changed, 2 new`. */
 function kindLines(objects: readonly StatedObject[], isCompared: boolean): readonly string[] {
@@ -201,7 +243,10 @@ function kindLines(objects: readonly StatedObject[], isCompared: boolean): reado
 
 /** Reads a listing that `check --record` wrote, as an earlier state to compare with. @throws {UsageError} */
 export function listedBefore(file: string, set: ShownSet): EarlierSet {
-  const lines = Buffer.from(readSource(file).bytes).toString('utf8').split('\n').filter(Boolean);
+  const lines = Buffer.from(readSource(file).bytes)
+    .toString('utf8')
+    .split('\n')
+    .filter((line) => !/^(?:$|version {2}|application {2}|revision {2})/.test(line));
   const objects = new Map(
     lines.map((line) => {
       const match = /^([0-9a-f]{64}|-) {2}(.+)$/.exec(line);
@@ -214,5 +259,9 @@ export function listedBefore(file: string, set: ShownSet): EarlierSet {
     }),
   );
   const now = new Set(set.objects.map(({ id }) => id));
-  return { title: file, objects, gone: [...objects.keys()].filter((id) => !now.has(id)) };
+  return {
+    title: file,
+    objects,
+    gone: [...objects].flatMap(([id, digest]) => (now.has(id) || digest === '-' ? [] : [id])),
+  };
 }

@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { oneLine } from '../../../base/escape/log.ts';
 import { parseFile } from '../../../base/json/strict.ts';
+import { isProtected } from '../../../engine/config/delivery.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { type Args, type Flags, withTopic } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
@@ -11,8 +12,10 @@ import { DELETE_FLAG } from '../../inputs/deletes.ts';
 import { RENDER_FLAGS, refuseIdleRenderFlags } from '../../inputs/render_flags.ts';
 import { SCHEMA_FLAGS } from '../../inputs/schema.ts';
 import { type SigningContext, STATEMENT_FLAGS } from '../signing.ts';
-import { allowedBefore } from './effective.ts';
+import { allowedBefore, type EarlierSet } from './effective.ts';
+import { publishedBefore } from './published.ts';
 import { listedBefore, type ShownSet, setOfManifests, setOfRecord, setText } from './set.ts';
+import { VERSION_2_FLAGS } from './version.ts';
 
 /** Flags that name a set, compare it and sign for it. */
 export const SET_FLAGS: Flags = {
@@ -22,6 +25,7 @@ export const SET_FLAGS: Flags = {
   },
   state: { value: 'DIR', help: 'folder of the ledger that knows what was allowed last' },
   ...DELETE_FLAG,
+  ...VERSION_2_FLAGS,
   ...STATEMENT_FLAGS,
   ...SEARCH_FLAGS,
   crds: SCHEMA_FLAGS.crds,
@@ -40,6 +44,9 @@ export function singleFile(
   if (path === undefined || second !== undefined || hasMore) return undefined;
   const kind = kindOfFile(path);
   if (kind === 'manifests') return undefined;
+  const idle = Object.keys(VERSION_2_FLAGS).find((flag) => args.has(flag));
+  if (idle !== undefined)
+    throw new UsageError(`--${idle} has no effect on a ${kind}`, 'leave it out, or name the manifests');
   // Nothing is rendered for a record or a statement.
   refuseIdleRenderFlags(args, { hasChart: false, hasSource: false, namesObjects: false });
   return { path, kind };
@@ -49,18 +56,43 @@ export function singleFile(
 export async function showSet(
   record: string | undefined,
   context: SigningContext,
+  isRejected = false,
 ): Promise<ShownSet | undefined> {
   const { args, io } = context;
-  const set = record === undefined ? await setOfManifests(context) : setOfRecord(record, context);
+  const set = record === undefined ? await setOfManifests(context, isRejected) : setOfRecord(record, context);
   if (typeof set === 'string') {
     io.err(`countersign: ${oneLine(set)}\n`);
     return undefined;
   }
   const previous = args.text('previous');
   const ids = set.objects.map(({ id }) => id);
-  const before = previous === undefined ? await allowedBefore(ids, context) : listedBefore(previous, set);
+  const before =
+    previous === undefined
+      ? ((await allowedBefore(ids, context)) ?? (await publishedBefore(ids, context)))
+      : listedBefore(previous, set);
   io.out(setText(set, before, io.outIsTerminal));
+  if (!isRejected && set.outline === undefined) warnOfVersion1(before, context);
   return set;
+}
+
+/**
+ * Says what a set of version 1 would let go in a protected environment, although nobody signs that.
+ * @throws {UsageError} if the environment refuses such a set
+ */
+function warnOfVersion1(before: EarlierSet | undefined, { environment, io }: SigningContext): void {
+  if (environment.implicitDeletes === 'deny')
+    throw new UsageError(
+      `this set has version 1, and environment ${JSON.stringify(environment.name)} has implicitDeletes: deny`,
+      'check the change again with the current Project and the current countersign, and approve that set',
+    );
+  if (!isProtected(environment) || before?.gone.length === 0) return;
+  const what = before?.gone.map(
+    (id) =>
+      `warning: this set lets go of ${oneLine(id)}: anybody may delete it once the earlier set is replaced\n`,
+  ) ?? [
+    'note: this set lets go of every object that only the earlier set of its application has; --previous SET.txt shows them\n',
+  ];
+  io.err(`${what.join('')}hint: with --application NAME, only the objects of --delete may be deleted\n`);
 }
 
 /** The role from `--role`, or the only one that the environment requires. @throws {UsageError} */

@@ -7,7 +7,7 @@ import { ARCHIVE_LIMITS, type ArchiveLimits } from '../../archive/limits.ts';
 import { EngineError } from '../../error.ts';
 import { objectId } from '../../evaluate/decide/finding.ts';
 import type { Document } from '../../manifest/index.ts';
-import { readListing } from '../../record/listing.ts';
+import { readListing, type SetHeading } from '../../record/listing.ts';
 import { normalFormOf } from '../../record/normal.ts';
 import { isSecret } from '../../record/secret.ts';
 import { isListed, objectOf } from '../../record/set.ts';
@@ -111,6 +111,7 @@ export interface ChangeContent {
   /** Every object of the listing. One that does not match its line has no content. */
   readonly objects: ReadonlyMap<string, ApprovedObject>;
   readonly deletes: ReadonlySet<string>;
+  readonly heading?: SetHeading;
   readonly statements: readonly { readonly name: string; readonly bytes: Uint8Array }[];
   /** Why the objects are not those of the listing; undefined if they are. */
   readonly mismatch: string | undefined;
@@ -135,6 +136,7 @@ export function readChangeContent(files: ChangeFiles): ChangeContent {
     listing: listing.toString(),
     digest: hash('sha256', listing),
     deletes: new Set(listed.deletes),
+    ...(listed.heading && { heading: listed.heading }),
     ...matched(listed.objects, objects),
   };
 }

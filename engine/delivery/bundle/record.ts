@@ -12,6 +12,7 @@ import { parseFile, parseStrict } from '../../../base/json/strict.ts';
 import { quotedList } from '../../../base/text.ts';
 import { fitsAny } from '../../config/names.ts';
 import { EngineError } from '../../error.ts';
+import { writeHeading } from '../../record/listing.ts';
 import { DECISION_TYPES, type DecisionPredicate, decisionOf } from '../../record/predicate.ts';
 import type { ChangeContent } from './files.ts';
 import type { Refusal } from './set.ts';
@@ -23,6 +24,7 @@ export interface ClaimedRecord {
   readonly id: string | undefined;
   readonly environment: string | undefined;
   readonly time: string | undefined;
+  readonly projectDigest: string | undefined;
   /** The digest of the record that this one revokes. */
   readonly revokes: string | undefined;
 }
@@ -46,6 +48,7 @@ export function claimedRecord(bytes: Uint8Array): ClaimedRecord | undefined {
     id: /^[0-9a-f-]{36}$/.exec(textAt(predicate, 'id') ?? '')?.[0],
     environment: textAt(predicate, 'scope', 'environment'),
     time: Number.isNaN(time) ? undefined : new Date(time).toISOString(),
+    projectDigest: textAt(predicate, 'projectDigest', 'sha256'),
     revokes: isRevoking ? textAt(predicate, 'previous', 'digest', 'sha256') : undefined,
   };
 }
@@ -104,9 +107,16 @@ export function decisionRefusal(
     (decided.set.digest.sha256 === content.digest
       ? content.mismatch
       : 'the listing in its bundle is not the one that was signed') ??
+    headingFault(decided, content) ??
     scopeFault(decided, content);
   return message === undefined ? undefined : { message, remedy: CHECK_AGAIN };
 }
+
+/** A large record only repeats the heading of its listing. Approvers have signed the listing, so the two must agree. */
+const headingFault = ({ set }: DecisionPredicate, { heading }: ChangeContent): string | undefined =>
+  writeHeading(set.heading) === writeHeading(heading)
+    ? undefined
+    : 'its application or revision is not that of its listing';
 
 /** The allow of an admission or an audit requires no approvals, so only a check can approve a set. */
 function verdictFault({ verdict, phase }: DecisionPredicate): string | undefined {

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a change bundle (a signed record with its objects) into the approved set that the webhook compares admissions with. A refusal is a
 // value in the set, so that a denial can say why a published record does not count.
+import { hash } from 'node:crypto';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { fitsAny } from '../../config/names.ts';
 import type { Environment } from '../../config/project.ts';
-import type { PolicyReference } from '../../evaluate/decide/decision.ts';
+import type { PolicyInForce } from '../../evaluate/binding.ts';
 import { distinctImages, idOf, type JsonValue } from '../../manifest/index.ts';
+import { writeListing } from '../../record/listing.ts';
 import type { DecisionPredicate } from '../../record/predicate.ts';
 import { type BackingContext, backingOf, hasEndedKeys } from './backing.ts';
 import type { ChangeContent } from './files.ts';
-import { inForceRefusal } from './in_force.ts';
+import { type InForce, inForceRefusal, withStaleAdvice } from './in_force.ts';
 import { CHECK_AGAIN, type ClaimedRecord, isRefusal, namespaceInId, provedDecision } from './record.ts';
 import { recordRevoked, setRejected } from './revoked.ts';
 import type { ApprovedSet, Refusal } from './set.ts';
@@ -56,9 +58,9 @@ export function refusedSet(
 }
 
 /** The settings that a verified record is compared with. The inherited `known` has the environment's revocations and rejections. */
-export interface ApprovedSetContext extends BackingContext {
+export interface ApprovedSetContext extends BackingContext, Pick<InForce, 'loads'> {
   /** The policies that the webhook evaluates now. Undefined if they are not loaded. */
-  readonly policies: readonly PolicyReference[] | undefined;
+  readonly policies: readonly PolicyInForce[] | undefined;
 }
 
 /**
@@ -75,8 +77,15 @@ export function approvedSet(
 ): ApprovedSet {
   const { id, time, scope, change } = decided;
   const backing = backingOf(decided, context);
+  // A record is no more lenient than its approvals: if one of them binds the whole Project, so does the record.
+  const { settingsDigest: _, ...whole } = decided;
   const startRefusal =
-    setRejected(decided, context.known) ?? startRefusalOf(content, decided, context) ?? backing.startRefusal;
+    setRejected(decided, context.known) ??
+    objectsRejected(content, decided, context) ??
+    versionRefusal(content, context.environment) ??
+    startRefusalOf(content, backing.bindsProject ? whole : decided, context) ??
+    (backing.startRefusal &&
+      withStaleAdvice(backing.startRefusal, { time, projectDigest: decided.projectDigest?.sha256 }, context));
   const revoked = recordRevoked(decided, claimed.digest, context.known) ?? backing.revoked;
   // The signer of a record must not be able to make an approval last longer than its approver wanted.
   const startBy = Math.min(Date.parse(decided.startBy ?? '') || Date.parse(time), backing.endsAt);
@@ -85,6 +94,7 @@ export function approvedSet(
     startBy: new Date(startBy).toISOString(),
     ...(scope.application !== undefined && { application: scope.application }),
     ...(change && { revision: change.id }),
+    ...(content.heading && { heading: content.heading }),
     ...(scope.namespaces && { namespaces: scope.namespaces }),
     objects: content.objects,
     deletes: content.deletes,
@@ -95,10 +105,36 @@ export function approvedSet(
   };
 }
 
+/** A rejection of the bare objects, as `reject PATH` signs it, holds for them under every heading. */
+function objectsRejected(
+  content: ChangeContent,
+  decided: DecisionPredicate,
+  { known }: ApprovedSetContext,
+): Refusal | undefined {
+  if (content.heading === undefined || known.rejections.length === 0) return undefined;
+  const objects = [...content.objects].map(([id, { digest }]) => ({ id, digest: { sha256: digest } }));
+  return [[], [...content.deletes]]
+    .map((deletes) => ({ sha256: hash('sha256', writeListing({ objects, deletes })) }))
+    .map((digest) => setRejected({ ...decided, set: { ...decided.set, digest } }, known))
+    .find((refusal) => refusal !== undefined);
+}
+
+function versionRefusal(
+  { heading }: ChangeContent,
+  { name, implicitDeletes }: Environment,
+): Refusal | undefined {
+  if (heading !== undefined || implicitDeletes !== 'deny') return undefined;
+  return {
+    message: `its set has version 1, and environment ${JSON.stringify(name)} has implicitDeletes: deny`,
+    remedy:
+      'approve and check the change again with the current Project and the current countersign, each with --application NAME and with --delete for what it removes',
+  };
+}
+
 /**
  * Why the first object of a set may not be admitted now; undefined if it may. The first failed check gives the reason:
  * 1. The record must state a deadline.
- * 2. It must have been decided under the webhook's current Project and policies, or tolerated earlier ones (`inForceRefusal`).
+ * 2. It must have been decided under the webhook's current settings and policies, or tolerated earlier ones (`inForceRefusal`).
  * 3. Its signing key and its ledger must still be trusted.
  * 4. No revocation may be hidden in a file that does not verify.
  */
@@ -107,12 +143,12 @@ function startRefusalOf(
   decided: DecisionPredicate,
   context: ApprovedSetContext,
 ): Refusal | undefined {
-  const { project, environment, policies, trust, known, now } = context;
+  const { environment, policies, trust, known, now } = context;
   if (Number.isNaN(Date.parse(decided.startBy ?? '')))
     return { message: 'it does not say by when it must be applied', remedy: CHECK_AGAIN };
   if (policies === undefined)
     return { message: 'the policies in force are not loaded, so they cannot be compared with its own' };
-  const other = inForceRefusal(decided, { environment, policies, now, projectDigest: project.digest });
+  const other = inForceRefusal(decided, { ...context, policies });
   if (other !== undefined) return other;
   /** Whether trust in a key or a ledger (`trust.logs`) may have ended since the record was made. Only then is it verified again. */
   const mayHaveEnded =

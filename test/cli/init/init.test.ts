@@ -56,6 +56,8 @@ const OVERLAYS = `  # from overlays/production
     clusterScoped: true
     # the webhook requires that the rules pass, and that a signed record of countersign check lists the object
     require: [policy, record]
+    # approvers sign each deletion, the application and the revision; an object that a change only leaves out stays protected
+    implicitDeletes: deny
     # a change without a record only warns; remove this line once your pipeline publishes its records (see the end of this file)
     enforceRecord: warn
     # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted

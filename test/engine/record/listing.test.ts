@@ -35,6 +35,40 @@ describe('the listing of a set', () => {
       expect(readListing(text)).toBeUndefined();
   });
 
+  it('begins with its heading in version 2', () => {
+    const heading = { application: 'web', revision: 'v 1' };
+    expect(writeListing({ ...LISTED, heading })).toBe(`version  2\napplication  web\nrevision  v 1\n${TEXT}`);
+    for (const one of [heading, {}, { revision: '1' }])
+      expect(readListing(writeListing({ ...LISTED, heading: one }))).toEqual({ ...LISTED, heading: one });
+    for (const text of [`version  3\n${TEXT}`, `application  web\n${TEXT}`, `${TEXT}version  2\n`])
+      expect(readListing(text)).toBeUndefined();
+    expect(() => objectsOf({ ...SET, heading }, () => TEXT)).toThrow(
+      'the listing does not have the heading that the record states',
+    );
+  });
+
+  it('has the application and the revision of its record in version 2', () => {
+    const { set, scope } = readDecision(statementWith());
+    const read = (heading: object, more: object = {}) => {
+      const digest = {
+        sha256: hash('sha256', writeListing({ ...objectsOf(set, () => undefined), heading })),
+      };
+      return readDecision(statementWith({ set: { ...set, digest, heading }, ...more })).set.heading;
+    };
+    const stated = {
+      scope: { ...scope, application: 'web' },
+      change: { system: 'revision', id: '1', trust: 'asserted' },
+    };
+    expect([read({}), read({ application: 'web', revision: '1' }, stated)]).toEqual([
+      {},
+      { application: 'web', revision: '1' },
+    ]);
+    for (const heading of [{ application: 'web' }, { revision: '1' }])
+      expect(() => read(heading, stated)).toThrow(
+        'the application or the revision of the record is not that of its set',
+      );
+  });
+
   it('has the objects of a large set', () => {
     expect(objectsOf(SET, () => TEXT)).toEqual(LISTED);
     expect(listingOf(SET, () => TEXT)).toBe(TEXT);

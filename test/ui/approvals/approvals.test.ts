@@ -6,6 +6,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { openFileRows } from '../../../attest/index.ts';
 import { nonceOf } from '../../../attest/login/index.ts';
 import { environmentDigest, statementBytes } from '../../../engine/approvals/index.ts';
+import { writeListing } from '../../../engine/record/listing.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findProject } from '../../../project/project.ts';
 import { html, linesPart } from '../../../reports/html/parts/index.ts';
@@ -47,6 +48,21 @@ const stateOf = async ({ site, decision }: World) => (await site.people.approval
 const listOf = async (world: World, query = '', visitor = as('bob')) =>
   JSON.parse(bodyOf(await world.get(`/v1/approvals${query}`, visitor)));
 const waiverOf = (statement: string): string => statement.replace(/statements\/(\w+)\/\w+$/, 'waivers/$1');
+
+describe('the page of a change', () => {
+  it('lists what an approval does not guarantee', async () => {
+    const notice = { result: 'warn', severity: 'low', object: OBJECT, controls: [] } as const;
+    const findings = [
+      { ...notice, rule: 'approval.missing', result: 'fail' },
+      { ...notice, rule: 'set.unpinned', path: '/spec/caBundle' },
+      { ...notice, rule: 'set.unprotected' },
+    ] as const;
+    const world = await open({ decision: { with: { findings } } });
+    expect(wordsOf(await world.get(world.change, as('bob')))).toMatch(
+      /1 unprotected object Admission cannot protect these objects, so only drift detection covers them\..*web.*1 unpinned value .*web.* \/spec\/caBundle/,
+    );
+  });
+});
 
 describe('the list of approvals', () => {
   it('shows a change to the people who can approve it, and to others as waiting for them', async () => {
@@ -602,3 +618,24 @@ it('an approval from the web UI makes check allow, and verify record accepts it 
   await world.sign(href, 'carol', NO);
   expect([(await verify('--at', '2026-11-24T13:00:00Z')).exit, (await verify()).exit]).toEqual([0, 1]);
 }, 120_000);
+
+describe('a set of version 2', () => {
+  it('shows its application, revision and deletes on the page and in the statement to sign', async () => {
+    const listed = {
+      objects: [{ id: OBJECT, apiVersion: 'apps/v1', digest: { sha256: '7'.repeat(64) } }],
+      deletes: ['networking.k8s.io/NetworkPolicy/shop/closed'],
+      heading: { application: 'shop', revision: 'v2' },
+    };
+    const set = { ...listed, digest: { sha256: hash('sha256', writeListing(listed)) } };
+    const change = { system: 'revision', id: 'v2', trust: 'asserted' } as const;
+    const world = await open({ decision: { with: { set, change } } });
+    const page = wordsOf(await world.get(world.change, as('bob')));
+    expect(page).toMatch(
+      /You also sign .* Application shop Revision v2 Deletes 1 object .*NetworkPolicy .*closed/,
+    );
+    expect(page).toContain('approve PATH --listing set.txt');
+    expect(wordsOf(await world.post(world.change, as('bob'), YES))).toContain(
+      'Application shop Revision v2 Deletes 1',
+    );
+  });
+});

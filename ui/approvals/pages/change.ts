@@ -32,7 +32,7 @@ import {
   rejectRefusal,
 } from '../sign/refusals.ts';
 import { type ChangeSubject, changeAt, requestsIn } from '../subjects.ts';
-import { findingsSection, imagesSection } from './content.ts';
+import { findingsSection, headingSection, imagesSection, noticeSections } from './content.ts';
 import {
   APPROVALS_LINK,
   answersTable,
@@ -69,11 +69,13 @@ export async function changeApprovalPage(site: Site, visit: Visit): Promise<Repl
     }),
     faultPart(subject),
     incompleteNotices(gathered.standing.unverified),
+    headingSection(decision),
     section(
       capitalised(diffSummary(diff)),
       html`A signature covers exactly these objects. See also <a href="${ADDRESSES.decision(decision.id)}">the check</a> and <a href="${ADDRESSES.change(environment, set)}">the history of this change</a>.`,
       diffPart(diff, ADDRESSES.approval(environment, set)),
     ),
+    ...noticeSections(decision),
     imagesSection(decision),
     findingsSection(decision, requests),
     answers.length === 0
@@ -104,7 +106,7 @@ function requesterLine({ change: { requester, since }, decision }: ChangeSubject
 function leadOf({ change, approvals }: ChangeSubject, visitor: Visitor): Part {
   const [rejection] = approvals.rejections;
   const jump = waitsFor(change, visitor) ? html` <a href="#answer">Go to your answer</a>` : undefined;
-  if (rejection !== undefined && change.stage !== 'applied' && change.stage !== 'applying')
+  if (rejection !== undefined && !['applying', 'admitted', 'applied'].includes(change.stage))
     return html`${rejection.person} rejected it: “${wordsPart(rejection.reason)}”`;
   const remedy =
     change.remedy === undefined || jump !== undefined ? undefined : ` ${capitalised(change.remedy)}.`;
@@ -121,8 +123,9 @@ function answerSection(
   subject: ChangeSubject,
   answers: readonly ApprovalEntry[],
 ): Part {
-  const { change, approvals } = subject;
+  const { change, approvals, decision } = subject;
   const { environment, set } = change;
+  const path = decision.set.heading === undefined ? ['PATH'] : ['PATH', '--listing', 'set.txt'];
   const refusal = answerRefusal(site, visitor, subject);
   const roles = approverRolesOf(site.found()?.project, environment, visitor.person);
   const able = roles.filter((role) => approveRefusal(site, visitor, subject, role) === undefined);
@@ -135,12 +138,12 @@ function answerSection(
   ];
   const commands = isOpenForAnswers(subject)
     ? [
-        ['approve', 'PATH', '--role', role],
-        ['reject', 'PATH', '--role', role, '--reason', 'REASON'],
+        ['approve', ...path, '--role', role],
+        ['reject', ...path, '--role', role, '--reason', 'REASON'],
       ]
     : [['revoke', `sha256:${set}`, '--reason', 'REASON']];
   const sentence = isOpenForAnswers(subject)
-    ? html`PATH stands for the manifests. The command prints their set, which must be <code>sha256:${set}</code>.`
+    ? html`PATH stands for the manifests${decision.set.heading && html`, and <a href="${ADDRESSES.decision(decision.id)}">the check</a> offers set.txt for download`}. The command prints their set, which must be <code>sha256:${set}</code>.`
     : undefined;
   const terminal =
     approvals.state === 'unneeded'

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The sections about images and findings on the page where a change is approved.
+// The sections about the heading, images, notices and findings on the page where a change is approved.
 import { isApprovalRule, isWaivable, REJECTED_RULE } from '../../../engine/approvals/index.ts';
+import { isSetNotice, SET_NOTICES } from '../../../engine/evaluate/decide/notices.ts';
+import { isLarge } from '../../../engine/record/listing.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../../engine/record/predicate.ts';
 import {
+  capitalised,
   fold,
   type Html,
   html,
@@ -18,6 +21,7 @@ import {
 import { objectLabel } from '../../diff/index.ts';
 import type { WaiverRequest } from '../../people/index.ts';
 import { ADDRESSES } from '../../site/index.ts';
+import { factsPart } from './parts.ts';
 
 const MOST = 100;
 
@@ -27,6 +31,22 @@ const morePart = (count: number, noun: string, { id }: DecisionPredicate): Part 
     : html`<p class="note">This page leaves out ${plural(count, noun)}. <a href="${ADDRESSES.decision(id)}">The check</a> has the whole record.</p>`;
 
 const listOf = (items: readonly Html[]): Html => html`<ul class="approvals-list">${items}</ul>`;
+
+/** The application, the revision and the number of deletes, which a signature covers only in a set of version 2. */
+export function headingSection({ set }: DecisionPredicate): Part {
+  if (set.heading === undefined) return undefined;
+  const { application = 'none', revision = 'none' } = set.heading;
+  const deletes = isLarge(set) ? set.counts.deletes : (set.deletes?.length ?? 0);
+  return section(
+    'You also sign',
+    'Nothing may be deleted but the objects that are listed below as to be deleted.',
+    factsPart([
+      ['Application', application],
+      ['Revision', html`<code>${revision}</code>`],
+      ['Deletes', plural(deletes, 'object')],
+    ]),
+  );
+}
 
 export function imagesSection(decision: DecisionPredicate): Part {
   const { images, omittedImages } = decision;
@@ -52,6 +72,31 @@ export function imagesSection(decision: DecisionPredicate): Part {
     ],
   );
 }
+
+const NOTICE_NOUNS: Readonly<Record<string, string>> = {
+  'set.unprotected': 'unprotected object',
+  'set.unpinned': 'unpinned value',
+  'set.test-hook': 'left-out test hook',
+};
+
+/** One section for each thing that an approval does not guarantee, with every object and path that the record lists. */
+export const noticeSections = (decision: DecisionPredicate): readonly Html[] =>
+  [...SET_NOTICES].flatMap(([rule, meaning]) => {
+    const isOwn = (one: Pick<RecordedFinding, 'rule' | 'result'>): boolean =>
+      isSetNotice(one) && one.rule === rule;
+    const items = decision.findings
+      .filter(isOwn)
+      .map(({ object, path }) => html`<li>${objectLabel(object)}${path && html` <code>${path}</code>`}</li>`);
+    const omitted = decision.omittedFindings?.find(isOwn)?.count ?? 0;
+    const noun = NOTICE_NOUNS[rule] ?? rule;
+    if (items.length + omitted === 0) return [];
+    return section(plural(items.length + omitted, noun), `${capitalised(meaning)}.`, [
+      listOf(items),
+      omitted === 0
+        ? undefined
+        : html`<p class="note">The record only counts ${plural(omitted, `more ${noun}`)}.</p>`,
+    ]);
+  });
 
 const ORDER = ['error', 'fail', 'skip', 'warn'];
 
@@ -87,8 +132,9 @@ function resultPart(
  * lists a limited number of findings and only counts the rest (`omittedFindings`); the heading includes those.
  */
 export function findingsSection(decision: DecisionPredicate, requests: readonly WaiverRequest[]): Part {
-  // The top of the page already shows missing approvals and rejections, so those findings are hidden. Other failures stay.
+  // The top of the page already shows missing approvals and rejections, and notices have their own sections. Other failures stay.
   const isShown = ({ rule, result }: Pick<RecordedFinding, 'rule' | 'result'>): boolean =>
+    !isSetNotice({ rule, result }) &&
     (result !== 'fail' || (rule !== 'approval.missing' && rule !== REJECTED_RULE)) &&
     (result === 'fail' || !isApprovalRule(rule));
   const findings = decision.findings

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // HTML fragments about a statement, before and after it is signed in the browser: its fields, its bytes, and where its file is stored.
 import { nonceOf } from '../../../attest/login/index.ts';
-import { textAt } from '../../../base/json/fields.ts';
+import { at, textAt } from '../../../base/json/fields.ts';
 import { statementId } from '../../../engine/approvals/index.ts';
 import type { Draft } from '../../../project/people/draft.ts';
 import {
@@ -38,7 +38,15 @@ export function meaningPart({
       SUBJECTS[about?.name ?? ''] ?? capitalised(about?.name ?? 'subject'),
       about && digest(about.digest.sha256),
     ],
+    ['Application', shown(String, 'outline', 'application')],
+    ['Revision', shown(String, 'outline', 'revision')],
+    [
+      'Deletes',
+      at(predicate, 'outline') === undefined ? undefined : String(at(predicate, 'outline', 'deletes')),
+    ],
     ['Project', shown(digest, 'projectDigest', 'sha256')],
+    ['Settings', shown(digest, 'settingsDigest', 'sha256')],
+    ['Policies', shown(digest, 'policiesDigest', 'sha256')],
     ['Comment', shown(wordsPart, 'comment')],
     ['Reason', shown(wordsPart, 'reason')],
     ['Ticket', shown(String, 'ticket')],

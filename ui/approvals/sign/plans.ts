@@ -99,8 +99,9 @@ export const changePlan: Planner = async (site, visit, time) => {
   }
   refuseIf(approveRefusal(site, visitor, subject, role));
   const comment = optionalTextIn(form, 'comment');
+  const policiesDigest = subject.decision.policiesDigest?.sha256;
   return {
-    draft: approvalDraft({ set, role, comment }, context),
+    draft: approvalDraft({ set, role, comment, policiesDigest, outline: subject.outline }, context),
     ...{ title: `approval of ${name}`, address, fields: { answer, role, comment } },
     faultIn: ({ standing: { approvals: duty } }, { id, person }) => {
       // `duty` is the environment's requirement with all approvals given. `exclusionsOf` says why one does not count.
@@ -109,7 +110,13 @@ export const changePlan: Planner = async (site, visit, time) => {
       const { requester } = subject.decision;
       // `authors` is empty, because `approveRefusal` above has already refused the authors of the change.
       const origin = { authors: [], ...(requester && { requester }) };
-      const why = exclusionsOf(duty, { environment, setDigest: set, time: site.host.now(), origin })(given);
+      const why = exclusionsOf(duty, {
+        environment,
+        setDigest: set,
+        time: site.host.now(),
+        origin,
+        policiesDigest,
+      })(given);
       return why && `${person} ${EXCLUSION_PHRASES[why]}`;
     },
   };

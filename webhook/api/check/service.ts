@@ -27,6 +27,7 @@ interface RecordStores {
   readonly keeper: Pick<InputWriter, 'store'>;
   /** Returns the signed approvals and waivers that the server has fetched from the Project's record sources. */
   readonly published?: () => readonly { readonly bytes: Uint8Array }[];
+  readonly heldSets?: CheckService['heldSets'];
 }
 
 /** The state behind `POST /v1/check`, which outlives reloads of the Project. */
@@ -76,6 +77,7 @@ export function openCheckServer(
       requesterOf: (oidc) => current?.requesterOf(oidc),
       statementsBehind: (ids) => statementFiles(ids, records),
       uses,
+      heldSets: records.heldSets,
       record: (evaluated) => record(evaluated, records),
     }),
     close: async () => {

@@ -55,6 +55,7 @@ export function checkSettingsOf(
       ...(required === undefined ? {} : { attestations: required }),
       trustDigest: required?.trustDigest ?? trustDigest(project),
       requiresApprovals: approvals !== undefined,
+      ...(environment.implicitDeletes === 'deny' && { requiresVersion2: true }),
       // True for a protected environment if the Project has a ledger among its record sources.
       ...(keepsChanges(project, environment) && { storesChangeBundles: true }),
     });

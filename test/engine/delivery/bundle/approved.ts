@@ -27,7 +27,7 @@ import {
 } from '../../../../engine/delivery/bundle/index.ts';
 import type { PolicyReference } from '../../../../engine/evaluate/decide/decision.ts';
 import { distinctImages, type JsonValue } from '../../../../engine/manifest/index.ts';
-import { LARGE_PREDICATE_TYPE } from '../../../../engine/record/listing.ts';
+import { headingOf, LARGE_PREDICATE_TYPE } from '../../../../engine/record/listing.ts';
 import { DECISION_PREDICATE_TYPE, type DecisionPredicate } from '../../../../engine/record/predicate.ts';
 import { listSet } from '../../../../engine/record/set.ts';
 import { type VerifyChangeOptions, verifyChange } from '../../../../project/changes/verify.ts';
@@ -110,6 +110,8 @@ export interface BundleOptions {
   readonly application?: string;
   readonly revision?: string;
   readonly deletes?: readonly JsonValue[];
+  /** With 2, the listing has the application and the revision as its heading. Default: 1. */
+  readonly version?: 2;
   /** Default: the first environment of the Project. */
   readonly environment?: Environment;
   /** The names of the keys that approve. Default: bob and carol, if the environment requires approvals. */
@@ -210,7 +212,8 @@ export async function bundleOf(
 ): Promise<Made> {
   const { time = NOW, environment = project.environments[0] ?? PRODUCTION, edit = (same) => same } = options;
   const documents = objects.map(documentOf);
-  const set = listSet(documents, false, { deletes: options.deletes?.map(documentOf) });
+  const heading = options.version && headingOf(options);
+  const set = listSet(documents, false, { deletes: options.deletes?.map(documentOf), heading });
   const role = environment.approvals?.[0]?.role ?? '';
   const approvers = options.approvers ?? (environment.approvals === undefined ? [] : ['bob', 'carol']);
   const approvals = await Promise.all(
@@ -256,6 +259,7 @@ export async function bundleOf(
     },
     set: {
       digest: sha256(set.digest),
+      ...(heading && { heading }),
       ...(options.isLarge === true
         ? { counts: { objects: listed.length, deletes: deletes.length } }
         : { objects: listed, ...(deletes.length > 0 && { deletes }) }),

@@ -496,3 +496,38 @@ describe('a record that depends on a break-glass', () => {
     });
   });
 });
+
+describe('the version of a set', () => {
+  const STRICT = { project: { environments: [{ ...PRODUCTION, implicitDeletes: 'deny' as const }] } };
+  const NAMED = { version: 2, application: 'web', revision: 'v1' } as const;
+
+  it('must be 2 for a start under implicitDeletes: deny', async () => {
+    expect(await faultsOf(good.files, STRICT)).toEqual({
+      start: 'its set has version 1, and environment "production" has implicitDeletes: deny',
+    });
+    expect(await faultsWith(NAMED, STRICT)).toEqual({});
+  });
+
+  it('keeps the signer of the record from choosing another application than the approvers', async () => {
+    const renamed: BundleOptions['edit'] = (one) => ({
+      ...one,
+      scope: { ...one.scope, application: 'adopted' },
+    });
+    expect(await faultsWith({ ...NAMED, edit: renamed })).toEqual({
+      refusal: 'the application or the revision of the record is not that of its set',
+    });
+    const bare: BundleOptions['edit'] = (one) =>
+      renamed({ ...one, set: { digest: one.set.digest, counts: { objects: OBJECTS.length, deletes: 0 } } });
+    expect(await faultsWith({ ...NAMED, isLarge: true, edit: bare })).toEqual({
+      refusal: 'its application or revision is not that of its listing',
+    });
+  });
+
+  it('does not get around a rejection of the bare objects', async () => {
+    const reason = { environment: 'production', role: 'security', reason: 'no', time: iso(0) };
+    const statements = [await signedBy('dave', 'rejection', { digest: good.setDigest }, reason)];
+    expect(await faultsWith(NAMED, { statements })).toEqual({
+      start: expect.stringContaining('dave rejected'),
+    });
+  });
+});
