@@ -42,3 +42,17 @@ export function repeat(firstMs: number, turn: () => Promise<number>): () => void
     clearTimeout(timer);
   };
 }
+
+/** Runs work one call at a time. All calls during a run share the next run, so each caller sees what happened before its call. */
+export function sharedRuns(work: () => Promise<void>): () => Promise<void> {
+  let running: Promise<void> = Promise.resolve();
+  let waiting: Promise<void> | undefined;
+  return () => {
+    waiting ??= running.then(() => {
+      waiting = undefined;
+      running = work();
+      return running;
+    });
+    return waiting;
+  };
+}

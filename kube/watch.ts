@@ -3,9 +3,10 @@
 // again after every failure. It also tells how stale the copy may be.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { failureOf } from '../base/error.ts';
+import { type Failure, failureOf } from '../base/error.ts';
 import { at, textAt } from '../base/json/fields.ts';
 import { parseJson } from '../base/json/parse.ts';
+import { parseLongNumbers } from '../engine/delivery/compare/gap.ts';
 import type { ApiRequest, ClusterApi } from './api.ts';
 import { ClusterError } from './error.ts';
 
@@ -26,8 +27,14 @@ export interface WatchOptions<T> {
   readonly reduce: (object: unknown, before: T | undefined) => T | undefined;
   /** How long each watch request lasts, at most the default of 55. Its regular end confirms that the cache missed no change. */
   readonly seconds?: number;
-  /** Called after a listing and after each change. */
-  readonly onChange?: () => void;
+  /** Whether `reduce` gets bigints for the integers that a double cannot hold. */
+  readonly isExact?: boolean;
+  /** Whether every failure is followed by a new listing, so that the objects are current whenever there is no `failure`. */
+  readonly listsAfterFailure?: boolean;
+  /** The number of objects in a page of the listing. Default: 500. A page that is too large is fetched again with fewer. */
+  readonly pageSize?: number;
+  /** Called after a listing, and after each change with the key of the object. */
+  readonly onChange?: (key?: string) => void;
   readonly log: WatchLog;
 }
 
@@ -37,6 +44,8 @@ export interface Watch<T> {
   readonly objects: () => ReadonlyMap<string, T>;
   /** Milliseconds since the API server last confirmed the objects. Infinity before the first listing; about a minute at most if healthy. */
   readonly ageMs: () => number;
+  /** Why the last attempt to list or watch failed. Undefined while the watch is healthy, and before its first attempt. */
+  readonly failure: () => Failure | undefined;
   /** Resolves when the first listing has succeeded or failed. */
   readonly tried: Promise<void>;
   stop(): Promise<void>;
@@ -49,13 +58,15 @@ const PAUSE_MS = { least: 250, most: 10_000 } as const;
 
 /** Starts to follow a resource. A failure is logged once, and retried until the watch is stopped. */
 export function openWatch<T>(api: ClusterApi, options: WatchOptions<T>): Watch<T> {
-  const state: State<T> = { objects: new Map(), version: undefined, confirmedMs: -Infinity };
+  const { pageSize = PAGE } = options;
+  const state: State<T> = { objects: new Map(), version: undefined, confirmedMs: -Infinity, pageSize };
   const stopping = new AbortController();
   const { promise: tried, resolve: onTried } = Promise.withResolvers<void>();
   const running = follow({ api, options, state, signal: stopping.signal }, onTried);
   return {
     objects: () => state.objects,
     ageMs: () => performance.now() - state.confirmedMs,
+    failure: () => state.failure,
     tried,
     stop: () => {
       stopping.abort();
@@ -70,6 +81,8 @@ interface State<T> {
   /** The resource version from which to watch. Undefined if a listing must come first. */
   version: string | undefined;
   confirmedMs: number;
+  pageSize: number;
+  failure?: Failure | undefined;
 }
 
 interface WatchContext<T> {
@@ -87,6 +100,7 @@ async function follow<T>(context: WatchContext<T>, onTried: () => void): Promise
   const recovered = (): void => {
     if (failures > 0) options.log({ level: 'info', ...about, result: 'resumed' });
     failures = 0;
+    state.failure = undefined;
   };
   while (!signal.aborted) {
     try {
@@ -95,8 +109,10 @@ async function follow<T>(context: WatchContext<T>, onTried: () => void): Promise
       await watch(context, recovered);
     } catch (error) {
       const { code, message } = failureOf(error);
-      if (code === 'CLUSTER_EXPIRED') state.version = undefined;
-      else if (!signal.aborted && failures++ === 0)
+      state.failure = { code, message };
+      if (code === 'CLUSTER_EXPIRED' || options.listsAfterFailure === true) state.version = undefined;
+      if (code === 'CLUSTER_TOO_LARGE' && state.pageSize > 1) state.pageSize = Math.ceil(state.pageSize / 4);
+      else if (code !== 'CLUSTER_EXPIRED' && !signal.aborted && failures++ === 0)
         options.log({ level: 'warn', ...about, result: 'failed', code, message });
     }
     onTried();
@@ -116,16 +132,17 @@ async function list<T>({ api, options, state, signal }: WatchContext<T>): Promis
   let page: unknown;
   do {
     const next = textAt(page, 'metadata', 'continue');
-    const query = `limit=${PAGE}${next === undefined ? '' : `&continue=${encodeURIComponent(next)}`}`;
+    const query = `limit=${state.pageSize}${next === undefined ? '' : `&continue=${encodeURIComponent(next)}`}`;
     const request = requestOf(options, query, 'PartialObjectMetadataList');
-    page = (await api.ask({ ...request, withinMs: LISTING_MS })).value;
+    const { value, bytes } = await api.ask({ ...request, withinMs: LISTING_MS });
+    page = options.isExact === true && value !== undefined ? (parseLongNumbers(bytes) ?? value) : value;
     if (signal.aborted) return;
     for (const item of itemsOf(page, options.path)) {
       const value = options.reduce(item, state.objects.get(keyOf(item)));
       if (value !== undefined) objects.set(keyOf(item), value);
     }
   } while (textAt(page, 'metadata', 'continue') !== undefined);
-  Object.assign(state, { objects, version: versionOf(page), confirmedMs: startedMs });
+  Object.assign(state, { objects, version: versionOf(page), confirmedMs: startedMs, failure: undefined });
   options.onChange?.();
 }
 
@@ -145,7 +162,8 @@ async function watch<T>(context: WatchContext<T>, onHealthy: () => void): Promis
   const query = `watch=1&allowWatchBookmarks=true&timeoutSeconds=${options.seconds ?? WATCH_SECONDS}&resourceVersion=${version}`;
   try {
     for await (const line of api.lines(requestOf(options, query, 'PartialObjectMetadata'), signal)) {
-      apply(parseJson(line), context);
+      const exact = options.isExact === true ? parseLongNumbers(Buffer.from(line)) : undefined;
+      apply(exact ?? parseJson(line), context);
       onHealthy();
     }
   } catch (cause) {
@@ -167,7 +185,7 @@ function apply<T>(event: unknown, { options, state }: WatchContext<T>): void {
   const value = type === 'DELETED' ? undefined : options.reduce(object, state.objects.get(key));
   if (value === undefined) state.objects.delete(key);
   else state.objects.set(key, value);
-  options.onChange?.();
+  options.onChange?.(key);
 }
 
 const versionOf = (value: unknown): string | undefined => textAt(value, 'metadata', 'resourceVersion');

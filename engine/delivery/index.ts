@@ -10,10 +10,11 @@
 // 4. check.ts passes every other request to write.ts, delete.ts, scale.ts or helm.ts. These find the sets that list the object.
 //    compare/ decides whether the object is the approved one, through comparing.ts and widening.ts.
 //    reach.ts says which kinds admission can protect.
-// 5. The first admitted object brings its set into force. timeline/ tracks the sets in force, so that an older set cannot return
+// 5. The first object that is read back brings its set into force. timeline/ tracks the sets in force, so that an older set cannot return
 //    without a declared rollback. It also reports when a set has been applied completely.
 //
 // The other files:
+// - drift/ compares the objects that the cluster stores with the sets in force.
 // - gitops/ checks a sync of Argo CD and the promotion of a Rollout before they start, with the sets from live.ts.
 // - namespace.ts allows `helm --create-namespace`. immutable.ts allows a deletion that changes an immutable field, with stored.ts.
 // - on_call/ lets the people on call scale, pause and debug without a record.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks one write in a protected environment, where every change requires an approved record. A write is allowed in two cases:
 // 1. It is derived: a controller makes it as a result of another object, as a ReplicaSet creates a Pod.
-// 2. The object matches an approved set. The first such write "starts" that set: it puts the set in force. This is recorded in the
+// 2. The object matches an approved set. The set "starts" (comes into force) when such an object is read back. This is recorded in the
 //    environment's timeline, the history of its sets, which replicas share through the ledger.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { waitAtMost } from '../../base/async.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { actorOf, recordedActor, type WriteRequest } from '../../engine/delivery/actor/index.ts';
@@ -10,12 +11,14 @@ import { checkDelivery, deliveryContextOf } from '../../engine/delivery/check.ts
 import type { Definitions } from '../../engine/delivery/compare/index.ts';
 import { asEnforced, type DeliveryFinding, isDenial, withNextSteps } from '../../engine/delivery/findings.ts';
 import { isReleaseSecret } from '../../engine/delivery/helm.ts';
-import { effectsOf, previousOf, sightingOf } from '../../engine/delivery/timeline/effects.ts';
+import { effectsOf, previousOf } from '../../engine/delivery/timeline/effects.ts';
 import { GONE } from '../../engine/delivery/timeline/events.ts';
+import { hasStartingRival } from '../../engine/delivery/timeline/starts.ts';
 import type { DeliveryContext, DeliveryVerdict } from '../../engine/delivery/verdict.ts';
 import type { DeliveryCheck } from '../admission/handler.ts';
 import type { Derivation, Derivations } from '../admission/owners/index.ts';
 import { WebhookError } from '../error.ts';
+import { noteWrite } from './notes.ts';
 import type { ProtectionSettings } from './protection.ts';
 import type { Timekeeper } from './timekeeper.ts';
 
@@ -33,6 +36,9 @@ export interface WriteCheckContext {
 
 /** The longest wait for the events of other replicas, before a denial that they could lift. */
 const CATCH_UP_MS = 1_000;
+/** The longest wait until an object that was just admitted for another set is read back. */
+const READ_BACK_MS = 500;
+const PAUSE_MS = 20;
 
 /** Collects the input of the engine's delivery check, with the approved sets and the timeline as they are now. */
 export const deliveryInputFor = (
@@ -76,7 +82,10 @@ export async function checkProtectedWrite(
   const derived =
     request.operation === 'CONNECT'
       ? undefined
-      : await context.derivation.evaluate(request, { project, environment });
+      : await context.derivation.evaluate(request, {
+          ...{ project, environment },
+          situation: context.timekeeper.situationOf(environment, context.protection),
+        });
   const asDerived = (derivation: Derivation): DeliveryCheck => {
     const input = deliveryInputFor(request, environment, context);
     return {
@@ -86,7 +95,13 @@ export async function checkProtectedWrite(
         actor: actorFor(derivation, input, context),
       },
       isDerived: true,
-      onAllowed: async () => noteObject(request.operation === 'DELETE' ? GONE : undefined, input, context),
+      onAllowed: async () => {
+        const verdict = {
+          findings: derivation.findings,
+          ...(request.operation === 'DELETE' && { seen: GONE }),
+        };
+        noteWrite(verdict, input, context.timekeeper, derivation.class === 'operator');
+      },
     };
   };
   if (derived !== undefined && !derived.findings.some(isDenial)) return asDerived(derived);
@@ -96,7 +111,8 @@ export async function checkProtectedWrite(
   const previous = verdict.match && previousOf(verdict.match, input.situation);
   return {
     delivery: {
-      ...base,
+      // No pipeline has checked an act of a person on call, so the rules evaluate it even if the environment requires only a record.
+      ...(verdict.isOnCall ? {} : base),
       findings: finalFindings(verdict.findings, input, context),
       ...(verdict.match && { approval: verdict.match.set.record }),
       ...(previous && { previous }),
@@ -120,14 +136,25 @@ function actorFor(
   return { ...recordedActor(actor), class: kind, ...(owner && { owner }) };
 }
 
-/** Compares the write with the approved sets. If another replica may just have started a set, reads the ledger and compares again. */
+/**
+ * Compares the write with the approved sets. It compares again if another set may just have started: one whose object is about to be read
+ * back, or one that another replica has recorded.
+ */
 async function compareWithSets(request: WriteRequest, environment: Environment, context: WriteCheckContext) {
   const compare = () => {
     const input = deliveryInputFor(request, environment, context);
     return { input, verdict: checkDelivery(input) };
   };
   const first = compare();
-  if (first.verdict.mayBeStale !== true) return first;
+  const isOvertaking = (): boolean =>
+    hasStartingRival(
+      request.id,
+      first.verdict,
+      context.timekeeper.situationOf(environment, context.protection),
+    );
+  if (first.verdict.mayBeStale !== true && !isOvertaking()) return first;
+  for (let waitedMs = 0; waitedMs < READ_BACK_MS && isOvertaking(); waitedMs += PAUSE_MS)
+    await sleep(PAUSE_MS);
   await waitAtMost(context.catchUp(), CATCH_UP_MS);
   return compare();
 }
@@ -142,35 +169,14 @@ async function updateTimeline(
   context: WriteCheckContext,
 ): Promise<void> {
   const { request, situation } = input;
-  if (effectsOf(verdict, input).length > 0)
+  if (effectsOf(verdict, input, context.timekeeper.readsCluster).length > 0)
     await context.timekeeper.commit(situation.environment, () => {
       const latest = deliveryInputFor(request, situation.environment, context);
       const again = checkDelivery(latest);
       if (finalFindings(again.findings, latest, context).some(isDenial)) throw overtaken();
-      return effectsOf(again, latest);
+      return effectsOf(again, latest, context.timekeeper.readsCluster);
     });
-  noteObject(
-    verdict.seen,
-    deliveryInputFor(request, situation.environment, context),
-    context,
-    verdict.isStored,
-  );
-}
-
-/**
- * Notes in the timeline that an object was applied or deleted, for the report on how complete its set is.
- * @param seen the object's new digest, or `GONE` after a deletion; undefined if there is nothing to note
- * @param isStored whether the cluster has this content already, so that even a dry run proves it
- */
-function noteObject(
-  seen: string | undefined,
-  { request, situation }: DeliveryContext,
-  { timekeeper }: WriteCheckContext,
-  isStored = false,
-): void {
-  const event =
-    seen === undefined || (request.dryRun && !isStored) ? undefined : sightingOf(request.id, seen, situation);
-  if (event !== undefined) timekeeper.note(situation.environment, event);
+  noteWrite(verdict, deliveryInputFor(request, situation.environment, context), context.timekeeper, false);
 }
 
 const overtaken = (): WebhookError =>

@@ -1,29 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 // The background work of a server that protects an environment. It opens the watches that the delivery check needs, and keeps each
 // environment's timeline: the history of which approved sets are in force. Once a second, it reads the new events of other replicas from
-// the ledger and records the events that are due.
+// the ledger, records the events that are due, and compares the cluster with the sets in force.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { waitAtMost } from '../../base/async.ts';
+import { sharedRuns, waitAtMost } from '../../base/async.ts';
 import { failureOf } from '../../base/error.ts';
 import { environmentOfNamespace, needsCluster } from '../../engine/config/namespaces.ts';
 import type { Environment } from '../../engine/config/project.ts';
+import { DRIFT_KINDS } from '../../engine/delivery/drift/predicates.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
-import { isInForce } from '../../engine/delivery/timeline/timeline.ts';
-import type { ClusterApi } from '../../kube/index.ts';
+import { countIncomplete } from '../../engine/delivery/timeline/progress.ts';
+import { type HeldSet, heldSetsOf } from '../../engine/delivery/timeline/removals.ts';
+import { openDrift } from '../../engine/delivery/timeline/timeline.ts';
+import type { Gap } from '../../engine/record/gap.ts';
+import type { Connection } from '../../kube/index.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import { openDerivation } from '../admission/owners/index.ts';
 import type { Log } from '../observability/log.ts';
 import type { ServerRecorder } from '../recording/recording.ts';
 import type { Catalogues } from './catalogues.ts';
+import { type Inspector, openInspector } from './cluster/index.ts';
 import { openDefinitions } from './definitions.ts';
 import type { DeliveryCheckContext } from './deliver.ts';
 import { openEventReader } from './event_reader.ts';
 import { type ClusterIdentity, readClusterIdentity } from './identity.ts';
 import { openTimelineJournal } from './journal.ts';
-import { type ProtectionSettings, protectedEnvironments } from './protection.ts';
-import { openTimekeeper } from './timekeeper.ts';
+import { environmentOfRequest, type ProtectionSettings, protectedEnvironments } from './protection.ts';
+import { openTimekeeper, type Timekeeper, type TimekeeperOptions } from './timekeeper.ts';
 
 /** The ledger of the server, once it is open. */
 export interface OpenLedger extends Pick<ServerRecorder, 'record' | 'settle'> {
@@ -31,8 +36,9 @@ export interface OpenLedger extends Pick<ServerRecorder, 'record' | 'settle'> {
   readonly publicKey: Uint8Array;
 }
 
-export interface DeliveryControllerOptions {
-  readonly api: ClusterApi | undefined;
+export interface DeliveryControllerOptions extends Pick<TimekeeperOptions, 'server'> {
+  readonly connection: Connection | undefined;
+  readonly place: DeliveryCheckContext['place'];
   readonly location: LedgerLocation;
   readonly ledger: OpenLedger;
   readonly catalogues: Catalogues;
@@ -47,12 +53,20 @@ export interface DeliveryControllerOptions {
 export interface DeliveryController {
   /** The services that the check of one admission calls. `derivation` checks controllers' writes against the objects that own them. */
   partsFor(): Pick<DeliveryCheckContext, 'timekeeper' | 'derivation' | 'definitions' | 'kindOf' | 'catchUp'>;
+  /** The sets in force of a protected environment. Undefined while this server does not know them, or if it serves no cluster. */
+  heldSets(environment: string): readonly HeldSet[] | undefined;
   /** Reads the ledger and records the events that are due. Never rejects. */
   runOnce(): Promise<void>;
   /**
    * For each environment, the number of sets in force whose last report found missing objects, or objects that should have been deleted.
    */
   incomplete(): readonly (readonly [string, number])[];
+  /** For each environment and kind of drift, the number of objects. Empty without a connection. */
+  drift(): readonly (readonly [string, string, number])[];
+  /** For each environment, the resources that the server cannot read. Empty without a connection. */
+  unreadable: Inspector['unreadable'];
+  /** Compares everything after a coverage gap has ended. */
+  compareAfter(gap: Required<Pick<Gap, 'from' | 'to'>>): void;
   /** For each watch, the milliseconds since the API server last confirmed it. */
   ages(): readonly (readonly [string, number])[];
   close(): Promise<void>;
@@ -64,9 +78,16 @@ const INTERVAL_MS = 1_000;
  * risk the admission's deadline.
  */
 const SHARE_MS = 1_000;
+/** Changes that arrive within this time are looked at together. */
+const READ_BACK_PAUSE_MS = 5;
+/** How long drift must last. Replicas need this time to learn of each other's admissions, which may explain a change. */
+const SETTLE_MS = 3_000;
 
 export function startDeliveryController(options: DeliveryControllerOptions): DeliveryController {
-  const { api, ledger, catalogues, log, now } = options;
+  const { connection, ledger, catalogues, log, now } = options;
+  const api = connection?.api;
+  // Replicas that share a ledger act at different moments, so that they rarely sign the same thing twice.
+  const staggerMs = options.location.url === undefined ? 0 : 1_000 + Math.random() * 2_000;
   const reader = openEventReader(options.location);
   const journal = openTimelineJournal({ reader, record: ledger.record, log, now });
   const derivation = openDerivation({ api, log });
@@ -85,14 +106,38 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
   // Waits until the records can be read in a PostgreSQL ledger (`url`). A ledger in files has no other replicas.
   const share = async (): Promise<void> =>
     void (options.location.url !== undefined && (await briefly(ledger.settle())));
-  const timekeeper = openTimekeeper({
+  const timekeeper: Timekeeper = openTimekeeper({
     journal,
     catalogues,
     cluster: () => cluster,
+    server: options.server,
+    inspect: connection && ((situation) => inspector?.inspectionOf(situation)),
+    deferMs: staggerMs && INTERVAL_MS + staggerMs,
     record: ledger.record,
     share,
     log,
     now,
+  });
+
+  const inspector: Inspector | undefined =
+    connection &&
+    openInspector({
+      ...{ connection, timekeeper, log, now, record: ledger.record, definitions: watched?.definitions },
+      ...{ protection: options.protection, isSent: options.isSent, settleMs: SETTLE_MS + staggerMs },
+      environmentOf: async (namespace) =>
+        environmentOfRequest(namespace, await options.place(namespace), options.protection())?.name,
+      onChange: () => void startSoon(),
+    });
+  const isSentIn = (environment: Environment, protection: ProtectionSettings) => (id: string) =>
+    options.isSent(id) && mayBelongTo(id, environment, protection);
+
+  /** Starts a set as soon as its object is read back. Until then, the set that it replaces could still be applied. */
+  const startSoon = sharedRuns(async () => {
+    await sleep(READ_BACK_PAUSE_MS);
+    if (cluster.trouble !== undefined || stopping.signal.aborted) return;
+    inspector?.noteArrivals();
+    for (const environment of protectedEnvironments(options.protection()))
+      await timekeeper.startAnnounced(environment, options.protection()).catch(() => undefined);
   });
 
   /** One run: identifies the cluster (`trouble` says why that fails), reads the ledger's new events, and advances each timeline. */
@@ -104,14 +149,15 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
     journal.follow(environments.map(timekeeper.timelineIdOf), [ledger.publicKey, ...earlierKeys(protection)]);
     await journal.catchUp();
     if (!servesCluster || stopping.signal.aborted) return;
-    // Records revocations, and how completely each set is applied. The last argument selects the objects whose writes this webhook sees:
-    // only those can be reported as missing.
-    for (const environment of environments)
-      await timekeeper.advance(
-        environment,
-        protection,
-        (id) => options.isSent(id) && mayBelongTo(id, environment, protection),
-      );
+    // Without its timeline, every object of an environment would look unapproved.
+    const isKnown = (one: Environment): boolean =>
+      timekeeper.situationOf(one, protection).outage === undefined;
+    await inspector?.follow(environments.filter(isKnown));
+    inspector?.noteArrivals();
+    for (const environment of environments) {
+      await timekeeper.advance(environment, protection, isSentIn(environment, protection));
+      if (journal.trouble() === undefined) await inspector?.report(environment);
+    }
     lastWarning = undefined;
   }
 
@@ -144,15 +190,33 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
           watched?.all().find((one) => one.group === group && one.plural === plural)?.kind,
       };
     },
+    heldSets(name) {
+      const protection = options.protection();
+      const environment = protectedEnvironments(protection).find((one) => one.name === name);
+      const situation = environment && timekeeper.situationOf(environment, protection);
+      if (situation === undefined || situation.outage !== undefined) return undefined;
+      return servesCluster || situation.timeline.started.size > 0 ? heldSetsOf(situation) : undefined;
+    },
     runOnce: async () => void (await Promise.all([runOnce(), watched?.ready])),
     incomplete: () =>
       protectedEnvironments(options.protection()).map((environment) => {
-        const { timeline } = timekeeper.situationOf(environment, options.protection());
-        const open = [...timeline.reported.values()].filter(
-          ({ set, summary }) => isInForce(timeline, set) && !summary.startsWith('complete'),
-        );
-        return [environment.name, open.length];
+        const situation = timekeeper.situationOf(environment, options.protection());
+        const isSent = isSentIn(environment, options.protection());
+        return [
+          environment.name,
+          countIncomplete(situation, { isSent, inspection: inspector?.inspectionOf(situation) }),
+        ];
       }),
+    drift: () =>
+      (inspector === undefined ? [] : protectedEnvironments(options.protection())).flatMap((environment) => {
+        const { timeline } = timekeeper.situationOf(environment, options.protection());
+        const open = openDrift(timeline);
+        return (timeline.compared === undefined && open.length === 0 ? [] : DRIFT_KINDS).map(
+          (kind) => [environment.name, kind, open.filter((one) => one.kind === kind).length] as const,
+        );
+      }),
+    unreadable: () => inspector?.unreadable() ?? [],
+    compareAfter: (gap) => inspector?.compareAfter(gap),
     ages: () => [
       ...derivation.ages(),
       ...(watched ? [['customresourcedefinitions', watched.ageMs()] as const] : []),
@@ -161,7 +225,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
       // The last run records the objects that were seen since the previous one.
       await briefly(runOnce());
       stopping.abort();
-      await Promise.all([reader.close(), derivation.close(), watched?.close()]);
+      await Promise.all([reader.close(), derivation.close(), watched?.close(), inspector?.close()]);
     },
   };
 }
@@ -181,8 +245,10 @@ function earlierKeys({ found: { project } }: ProtectionSettings): readonly Uint8
 function mayBelongTo(
   id: string,
   environment: Environment,
-  { found: { project }, only }: ProtectionSettings,
+  { found: { project }, only, environmentNaming }: ProtectionSettings,
 ): boolean {
+  const naming = environmentNaming?.(id);
+  if (naming !== undefined) return naming === environment.name;
   const { group, kind, name, namespace } = splitObjectId(id);
   const where = group === '' && kind === 'Namespace' ? name : namespace || undefined;
   return (

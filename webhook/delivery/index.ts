@@ -11,7 +11,6 @@
 import { waitAtMost } from '../../base/async.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet, Refusal } from '../../engine/delivery/bundle/set.ts';
-import type { UnreadableResource } from '../../engine/delivery/drift/predicates.ts';
 import type { Connection } from '../../kube/index.ts';
 import type { Host, Notifier } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
@@ -20,7 +19,7 @@ import type { AdmissionSteps } from '../admission/handler.ts';
 import type { PlacementResolver } from '../admission/namespaces/placement.ts';
 import { parseReview } from '../admission/review.ts';
 import { WebhookError } from '../error.ts';
-import type { Gauges } from '../observability/gauges.ts';
+import type { Gauges, Series } from '../observability/gauges.ts';
 import type { Log } from '../observability/log.ts';
 import type { Registration, RegistrationSettings } from '../registration/registration.ts';
 import { describeAges } from './ages.ts';
@@ -47,8 +46,6 @@ export interface Deliveries {
   /** The change bundles that the record sources hold. */
   sets(): readonly ApprovedSet[];
   readonly heldSets: DeliveryController['heldSets'];
-  /** The resources that the server must read in order to confirm sets and find drift, and cannot. */
-  unreadable(): readonly (UnreadableResource & { readonly environment: string })[];
   readonly compareAfter: DeliveryController['compareAfter'];
   /** Why no new set may start in a protected environment: a record source has failed for too long. */
   staleSource(): Refusal | undefined;
@@ -131,7 +128,13 @@ export function openDeliveries(
   gauges.publish('cluster_connection', () => controller && Number(api !== undefined));
   gauges.publish('drift_objects', () => controller?.drift());
   gauges.publish('unreadable_resources', () =>
-    controller?.unreadable().map(([name, all]) => [name, all.length]),
+    controller
+      ?.unreadable()
+      .flatMap(([name, all]) =>
+        all.map(
+          ({ group, resource, namespace = '', why }): Series => [name, group, resource, namespace, why, 1],
+        ),
+      ),
   );
   gauges.publish('incomplete_sets', () => controller?.incomplete());
   gauges.publish('watch_age_seconds', () => controller?.ages().map(([name, ms]) => [name, ms / 1000]));
@@ -166,10 +169,6 @@ export function openDeliveries(
     published: sources.statements,
     sets: () => sets,
     heldSets: (environment) => controller?.heldSets(environment),
-    unreadable: () =>
-      (controller?.unreadable() ?? []).flatMap(([environment, all]) =>
-        all.map((one) => ({ ...one, environment })),
-      ),
     compareAfter: (gap) => controller?.compareAfter(gap),
     staleSource: () => controller && sources.stale(),
     async deliver(body, placement) {

@@ -2,6 +2,7 @@
 // Stores the timeline of each protected environment: the history of which approved sets are in force. A timeline is held in memory, and
 // each of its events is signed into the ledger. A restarted server and other replicas rebuild the timeline by reading that ledger.
 import { isDeepStrictEqual } from 'node:util';
+import { sharedRuns } from '../../base/async.ts';
 import { failureOf } from '../../base/error.ts';
 import type { DeliveryEvent } from '../../engine/delivery/timeline/events.ts';
 import { eventStatements, type TimelineScope } from '../../engine/delivery/timeline/statements.ts';
@@ -152,17 +153,3 @@ export function openTimelineJournal({ reader, record, log, now }: TimelineJourna
 
 const foreignKeys = (count: number): string =>
   `${count} statements about applied sets are ignored, because another key signed them; if it was this webhook's key, list it under "webhookKeys" in the Project`;
-
-/** Runs work one call at a time. All calls during a run share the next run, so each caller sees what happened before its call. */
-function sharedRuns(work: () => Promise<void>): () => Promise<void> {
-  let running: Promise<void> = Promise.resolve();
-  let waiting: Promise<void> | undefined;
-  return () => {
-    waiting ??= running.then(() => {
-      waiting = undefined;
-      running = work();
-      return running;
-    });
-    return waiting;
-  };
-}

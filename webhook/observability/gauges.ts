@@ -32,10 +32,15 @@ export const GAUGES = {
     'source',
     'kind',
   ],
+  drift_objects: [
+    'Objects that differ from the sets in force: changed, missing or unapproved.',
+    'environment',
+    'kind',
+  ],
   incomplete_sets: ['Sets in force whose last applied status is partial or extra.', 'environment'],
   cluster_connection: ['1 if a server with a protected environment can ask the API server.'],
-  unreadable_resources: [
-    'Resources that the server cannot list and watch, so that it confirms none of their objects. The value is always 1.',
+  unreadable_resource_info: [
+    'Each resource that the server cannot list and watch. The value is always 1.',
     ...(['environment', 'group', 'resource', 'namespace', 'why'] as const),
   ],
   audit_leader: ['1 on the replica that runs the audits.'],

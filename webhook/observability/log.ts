@@ -24,6 +24,7 @@ export interface LogEvent {
     | 'watch'
     | 'registration'
     | 'coverage'
+    | 'drift'
     | 'audit'
     | 'delivery'
     | 'readiness'

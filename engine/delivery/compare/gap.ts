@@ -60,11 +60,14 @@ export const isSameJson = (a: unknown, b: unknown): boolean => exactText(a) === 
 
 const LONG_NUMBER = /[:,[\s]-?\d{16}/;
 
-/** The value of an admitted object, with bigints for the integers that a double cannot hold. */
-export function exactValueOf({ json, value }: AdmittedObject): unknown {
+/** Parses JSON with bigints for the integers that a double cannot hold. Undefined if it has no such integer. */
+export function parseLongNumbers(json: Uint8Array): unknown {
   const text = Buffer.from(json.buffer, json.byteOffset, json.byteLength).toString('latin1');
-  return LONG_NUMBER.test(text) ? parseExact(json) : value;
+  return LONG_NUMBER.test(text) ? parseExact(json) : undefined;
 }
+
+/** The value of an admitted object, with bigints for the integers that a double cannot hold. */
+export const exactValueOf = ({ json, value }: AdmittedObject): unknown => parseLongNumbers(json) ?? value;
 
 const TEXT_MAX = 120;
 const CONTEXT = 20;

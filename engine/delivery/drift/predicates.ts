@@ -7,6 +7,8 @@ import type { AppliedPredicate } from '../timeline/applied.ts';
 export const DRIFT_TYPE = 'https://countersign.dev/attestation/drift/v1';
 export const COMPARISON_TYPE = 'https://countersign.dev/attestation/comparison/v1';
 
+export const DRIFT_KINDS = ['changed', 'missing', 'unapproved'] as const;
+
 /** The person who changed an object without an approval, and the exception that allowed it. */
 export interface Override {
   readonly user: string;
@@ -17,7 +19,7 @@ export interface Override {
 export interface Drift {
   /** `<group>/<Kind>/<namespace>/<name>`. */
   readonly id: string;
-  readonly kind: 'changed' | 'missing' | 'unapproved';
+  readonly kind: (typeof DRIFT_KINDS)[number];
   /** When the object began to differ, as far as the server knows. */
   readonly since: string;
   /** The JSON pointers that differ, at most 20. Empty unless the object is `changed`. */
@@ -53,9 +55,14 @@ export interface Comparison {
   /** The coverage gap after which the server compared. Absent after a start, or when `unreadable` has changed. */
   readonly gap?: { readonly from: string; readonly to: string };
   /** `objects` were compared. `secrets` are approved, and never read. The lists below have at most 100 entries each. */
-  readonly counts: { readonly [what in 'objects' | 'drift' | 'unreadable' | 'secrets']: number };
+  readonly counts: { readonly [what in 'objects' | 'drift' | 'unreadable' | 'secrets']: number } & {
+    /** The approved objects that cannot be read, or whose change bundle is in no record source any more. */
+    readonly uncompared?: number;
+  };
   readonly drift: readonly string[];
   readonly unreadable: readonly UnreadableResource[];
+  /** Further resources, which no set names and the server may not list. Unapproved objects of these cannot be found. */
+  readonly unsearched?: readonly string[];
 }
 
 /** The predicate of `comparison/v1`. A server without a connection to its cluster signs none. */

@@ -1,39 +1,69 @@
 // SPDX-License-Identifier: Apache-2.0
 // Computes the new events of the timeline, which tracks the approved sets that are in force. Some events follow from an allowed request,
-// whose object starts its set (puts it in force). Others follow from new change bundles, revocations and reinstatements: signed orders to
+// whose object starts its set (puts it in force) or announces that start. Others follow from new change bundles, revocations and reinstatements: signed orders to
 // put earlier sets in force in a rebuilt cluster.
 
 import { REJECTED_RULE } from '../../approvals/rejection.ts';
+import type { WriteRequest } from '../actor/request.ts';
 import type { ApprovedSet } from '../bundle/set.ts';
+import { isSecretId } from '../drift/inspection.ts';
 import type { Delivery } from '../outcome.ts';
 import { ADOPTED, type Situation } from '../situation.ts';
 import type { DeliveryContext, DeliveryVerdict, RecordMatch } from '../verdict.ts';
 import { type DeliveryEvent, GONE } from './events.ts';
+import { openAnnouncements } from './starts.ts';
 import { replacedBy, startEvents } from './succession.ts';
 import { isInForce, nextTime } from './timeline.ts';
 import { isCurrent, recordFault, startFault, successorOf, validityOf } from './validity.ts';
 
+/** A request for a set that has not started repeats the announcement after this time, so that its age tells whether a write is under way. */
+const REANNOUNCE_MS = 1_000;
+
 /**
  * The events that follow from an allowed request: the verdict's own `event` (a Helm rollback), or the start of the matching set. Empty if
- * that set is in force already. A dry run has events only if the cluster already stores the approved object (`isStored`).
+ * that set is in force already.
+ * @param readsCluster whether the server reads objects back. The request then only announces the start (starts.ts).
  */
 export function effectsOf(
-  { match, event, isStored }: DeliveryVerdict,
+  verdict: DeliveryVerdict,
   { request, situation }: DeliveryContext,
+  readsCluster: boolean,
 ): readonly DeliveryEvent[] {
-  if (request.dryRun && isStored !== true) return [];
+  const { match, event, seen } = verdict;
+  if (!isEvidence(request, verdict, readsCluster)) return [];
   if (event !== undefined) return [event];
   if (match === undefined || match.validity.is === 'in-force') return [];
-  return startEvents(match.set, match.validity.is === 'rollback' ? 'rolled-back' : 'applied', situation);
+  const how = match.validity.is === 'rollback' ? 'rolled-back' : 'applied';
+  if (!readsCluster) return startEvents(match.set, how, situation);
+  const { timeline, now } = situation;
+  const { digest: set, record } = match.set;
+  const open = openAnnouncements(timeline, now).find((one) => one.record === record && one.how === how);
+  if (open !== undefined && now.getTime() - Date.parse(open.time) < REANNOUNCE_MS) return [];
+  const time = nextTime(timeline, now);
+  return [
+    ...(seen === undefined ? [] : [{ kind: 'seen', time, objects: [[request.id, seen]] } as const]),
+    { kind: 'admitted', set, record, how, since: open?.since ?? time, time },
+  ];
 }
 
-/** The event that notes the content of an object. Undefined if it is known already, or if no set has the object. */
+/**
+ * Whether an allowed request says anything about the cluster. A dry run does so only if the cluster already stores the approved object
+ * (`isStored`), and only where the server cannot read that object itself.
+ */
+export const isEvidence = (
+  { id, dryRun }: WriteRequest,
+  { isStored }: Pick<DeliveryVerdict, 'isStored'>,
+  readsCluster: boolean,
+): boolean => !dryRun || (isStored === true && (!readsCluster || isSecretId(id)));
+
+/** The event that notes the content of an admitted object. Undefined if it is known already, or if no set has the object. */
 export function sightingOf(
   id: string,
   digest: string,
-  { timeline, now }: Situation,
+  { timeline, catalogue, now }: Situation,
 ): DeliveryEvent | undefined {
-  if (!timeline.claims.has(id) || timeline.seen.get(id)?.digest === digest) return undefined;
+  const isListed = timeline.claims.has(id) || catalogue.listing(id).length > 0;
+  if (!isListed || timeline.seen.get(id)?.digest === digest) return undefined;
   return { kind: 'seen', time: nextTime(timeline, now), objects: [[id, digest]] };
 }
 
@@ -49,12 +79,19 @@ export function previousOf({ set, validity }: RecordMatch, situation: Situation)
  * The events of the next thing that is due without a request: a revocation, a further record, an adopted or a reinstated set. Empty if
  * nothing is due. Apply the events before the next call.
  * @param clusterUid the uid of the namespace kube-system; undefined if the server cannot read it
+ * @param readsCluster whether the server reads objects back. An adopted set then starts by what is stored (starts.ts).
  */
-export function dueEvents(situation: Situation, clusterUid: string | undefined): readonly DeliveryEvent[] {
+export function dueEvents(
+  situation: Situation,
+  clusterUid: string | undefined,
+  readsCluster: boolean,
+): readonly DeliveryEvent[] {
   const time = nextTime(situation.timeline, situation.now);
   const remembered = [...revocations(situation, time), ...confirmations(situation, time)];
   if (remembered.length > 0) return remembered;
-  return reinstatement(situation, clusterUid, time) ?? adoption(situation, time) ?? [];
+  return (
+    reinstatement(situation, clusterUid, time) ?? (readsCluster ? undefined : adoption(situation, time)) ?? []
+  );
 }
 
 /** A revocation is remembered, so that deleting its file from a source does not undo it. */
@@ -113,6 +150,7 @@ function reinstatement(
     !timeline.started.has(set.digest) &&
     recordFault(set, situation) === undefined &&
     set.startRefusal?.rule !== REJECTED_RULE &&
+    situation.staleSource === undefined &&
     successorOf(set, situation) === undefined;
   const set = catalogue.sets.findLast(isDue);
   if (set === undefined) return undefined;

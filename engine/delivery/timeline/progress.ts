@@ -1,120 +1,210 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds out whether the approved sets in force have been applied completely, and which `applied/v1` statements the webhook must sign. No
-// single admission can see that, because each has one object.
-
-import { durationMs } from '../../config/delivery.ts';
+// Finds out how far each approved set in force has been applied, and which `applied/v1` statements the webhook must sign. A server that
+// reads its cluster goes by the stored objects. A server without a connection knows only what it has admitted, and says no more than that.
 import type { ApprovedObject, ApprovedSet } from '../bundle/set.ts';
+import { type Inspection, isSecretId, isStored, patienceMs } from '../drift/inspection.ts';
+import { isApplied, readBack, versionOf } from '../drift/matching.ts';
 import { isHook, isJob, splitObjectId } from '../ids.ts';
 import type { Situation } from '../situation.ts';
 import { type AppliedPredicate, appliedSummary } from './applied.ts';
-import { GONE } from './events.ts';
+import { type EventOf, GONE } from './events.ts';
 import { isInForce } from './timeline.ts';
 
-/** A report that is due. Its status is `complete`, `partial` (objects are missing) or `extra` (objects still wait to be deleted). */
+/** A statement that is due. */
 export interface DueReport {
   readonly set: ApprovedSet;
   readonly applied: Omit<AppliedPredicate, 'cluster'>;
 }
 
-/** Whether the API server sends this object's writes to the webhook, in this environment. `timeline.seen` has what did arrive. */
-export type IsSeen = (id: string) => boolean;
+/** What a server knows of its cluster. */
+export interface Evidence {
+  /** Whether the API server sends this object's writes to the webhook, in this environment. */
+  readonly isSent: (id: string) => boolean;
+  /** Absent on a server without a connection. */
+  readonly inspection?: Inspection | undefined;
+}
+
+/** `unready` is applied too. `unconfirmed` does not block a set, while `missing` and `unreadable` do. */
+type ObjectState = 'applied' | 'unready' | 'unconfirmed' | 'missing' | 'unreadable';
+
+/** A set in force, with the parts of its last report since it started. */
+interface StartedSet {
+  readonly set: ApprovedSet;
+  readonly start: EventOf<'started'>;
+  readonly summary: string | undefined;
+}
 
 const MOST_IDS = 500;
 /** Deliverers prune after they have applied, so leftovers are reported only after this pause. */
 const PRUNING_MS = 30_000;
 
-/** Returns a report for each set in force whose state differs from its last report. A complete set is not reported again. */
-export function dueReports(situation: Situation, isSeen: IsSeen): readonly DueReport[] {
-  const { timeline, catalogue } = situation;
+/** Returns a report for each set in force whose state differs from its last report. A set is followed until it is ready. */
+export function dueReports(situation: Situation, evidence: Evidence): readonly DueReport[] {
+  const isFinal = (summary = ''): boolean =>
+    evidence.inspection === undefined
+      ? /^(?:complete|admitted)/.test(summary)
+      : summary.split(' ').length > 4;
   let leftovers: ReadonlyMap<string, readonly string[]> | undefined;
-  return [...timeline.started.values()].flatMap((start) => {
-    const reported = timeline.reported.get(start.set);
-    const before = reported !== undefined && reported.time >= start.time ? reported.summary : undefined;
-    if (!isInForce(timeline, start.set) || before?.startsWith('complete')) return [];
+  return startedSets(situation)
+    .filter(({ summary }) => !isFinal(summary))
+    .flatMap((started) => {
+      leftovers ??= leftoversIn(situation, evidence);
+      const applied = appliedOf(started, leftovers.get(started.set.digest) ?? [], situation, evidence);
+      return applied === undefined || appliedSummary(applied) === started.summary
+        ? []
+        : [{ set: started.set, applied }];
+    });
+}
+
+/** The number of sets whose last report is `partial` or `extra`. A set that only lacks objects which later sets took over is left out. */
+export const countIncomplete = (situation: Situation, evidence: Evidence): number =>
+  startedSets(situation).filter(
+    (started) =>
+      /^(?:extra|partial \d+ [1-9])/.test(started.summary ?? '') ||
+      (started.summary?.startsWith('partial') === true &&
+        [...started.set.objects].some(
+          ([id, object]) =>
+            situation.timeline.claims.get(id)?.digest === object.digest &&
+            isBlocking(stateOf(id, object, started, situation, evidence)),
+        )),
+  ).length;
+
+const isBlocking = (state: ObjectState): boolean => state === 'missing' || state === 'unreadable';
+
+const startedSets = ({ timeline, catalogue }: Situation): readonly StartedSet[] =>
+  [...timeline.started.values()].flatMap((start) => {
+    if (!isInForce(timeline, start.set)) return [];
     const set = catalogue.recordsOf(start.set).find(({ record }) => timeline.confirmed.has(record));
-    leftovers ??= leftoversIn(situation);
-    const extra = (leftovers.get(start.set) ?? []).filter(isSeen);
-    const applied = set && appliedOf(set, { startedAt: start.time, extra, isSeen }, situation);
-    return set === undefined || applied === undefined || appliedSummary(applied) === before
-      ? []
-      : [{ set, applied }];
+    const reported = timeline.reported.get(start.set);
+    const summary = reported !== undefined && reported.time >= start.time ? reported.summary : undefined;
+    return set === undefined ? [] : [{ set, start, summary }];
   });
-}
 
-/**
- * The state of a set; undefined while it is too early to call it incomplete. `timeline.seen` has the digest that each object was last
- * admitted with, `timeline.claims` the digest that it should have, and `GONE` means deleted. `unseen` objects do not count as missing.
- */
+/** The state of a set; undefined while it is too early to call it incomplete, and while a complete set is not ready. */
 function appliedOf(
-  set: ApprovedSet,
-  {
-    startedAt,
-    extra,
-    isSeen,
-  }: { readonly startedAt: string; readonly extra: readonly string[]; readonly isSeen: IsSeen },
+  started: StartedSet,
+  extra: readonly string[],
   situation: Situation,
+  evidence: Evidence,
 ): DueReport['applied'] | undefined {
-  const { timeline, environment, now } = situation;
-  const isApplied = ([id, { digest }]: readonly [string, ApprovedObject]): boolean => {
-    const seen = timeline.seen.get(id);
-    if (seen?.digest === digest) return true;
-    // A later set has changed the object, or a Job has run and been cleaned up.
-    return (
-      timeline.claims.get(id)?.digest !== digest ||
-      (isJob(id) && seen?.digest === GONE && seen.time >= startedAt)
-    );
-  };
-  const open = [...set.objects].filter((entry) => !isApplied(entry));
-  const isUnseen = ([id, object]: readonly [string, ApprovedObject]): boolean =>
-    !isSeen(id) || isHook(object);
-  // The pipeline says that an adopted set already runs. The webhook has admitted none of it, and must not sign that it has.
-  const isAdopted = timeline.started.get(set.digest)?.how === 'adopted';
-  const unseen = (isAdopted ? [...set.objects] : open.filter(isUnseen)).map(([id]) => id);
-  const missing = open.filter((entry) => !isUnseen(entry)).map(([id]) => id);
-  const status = missing.length > 0 ? 'partial' : extra.length > 0 ? 'extra' : 'complete';
-  const patienceMs = durationMs(environment.completeWithin ?? '10m');
-  const lastMs = [...set.objects.keys()].reduce(
-    (latest, id) => Math.max(latest, Date.parse(timeline.seen.get(id)?.time ?? startedAt)),
-    Date.parse(startedAt),
-  );
-  const dueMs = {
-    complete: 0,
-    extra: lastMs + Math.min(PRUNING_MS, patienceMs),
-    partial: Date.parse(startedAt) + patienceMs,
-  }[status];
-  if (now.getTime() < dueMs) return undefined;
-  const listed = (ids: readonly string[]): readonly string[] => [...ids].sort().slice(0, MOST_IDS);
+  const { set, start, summary = '' } = started;
+  const [before, , , completeAt] = summary.split(' ');
+  const states = new Map<ObjectState, string[]>();
+  for (const [id, object] of set.objects) {
+    const state = stateOf(id, object, started, situation, evidence);
+    // A later difference is drift. It does not take back that the set was complete.
+    if (before === 'complete' && (isBlocking(state) || (state === 'unready' && completeAt !== undefined)))
+      return undefined;
+    states
+      .set(state, states.get(state) ?? [])
+      .get(state)
+      ?.push(id);
+  }
+  const [unready = [], unconfirmed = [], unreadable = []] = (
+    ['unready', 'unconfirmed', 'unreadable'] as const
+  ).map((state) => states.get(state));
+  const missing = [...(states.get('missing') ?? []), ...unreadable];
+  const done = evidence.inspection === undefined ? 'admitted' : 'complete';
+  const status = missing.length > 0 ? 'partial' : extra.length > 0 ? 'extra' : done;
+  if ((before === 'complete' && status !== done) || !isDue(status, started, situation)) return undefined;
+  const time = new Date(Math.max(situation.now.getTime(), Date.parse(start.time))).toISOString();
+  const lists = { missing, extra, unconfirmed, unseen: unconfirmed, unreadable, unready };
+  const listed = (name: keyof typeof lists): readonly string[] => lists[name].toSorted().slice(0, MOST_IDS);
   return {
-    environment: environment.name,
-    time: new Date(Math.max(now.getTime(), Date.parse(startedAt))).toISOString(),
-    record: { sha256: set.record },
-    status,
+    ...{ environment: situation.environment.name, time, record: { sha256: set.record }, status },
+    ...(status === 'complete' && { completeAt: completeAt ?? time }),
+    ...(status === 'complete' && unready.length === 0 && { readyAt: time }),
     counts: {
-      objects: set.objects.size,
-      missing: missing.length,
-      extra: extra.length,
-      unseen: unseen.length,
+      ...{ objects: set.objects.size, missing: missing.length, extra: extra.length },
+      ...{ unconfirmed: unconfirmed.length, unseen: unconfirmed.length },
+      ...{ unreadable: unreadable.length, unready: unready.length },
     },
-    ...{ missing: listed(missing), extra: listed(extra), unseen: listed(unseen) },
+    ...{ missing: listed('missing'), extra: listed('extra'), unconfirmed: listed('unconfirmed') },
+    ...{ unseen: listed('unseen'), unreadable: listed('unreadable'), unready: listed('unready') },
   };
 }
 
-/**
- * The objects that should be gone and still exist, by the set that removes them. Jobs, and objects that were never seen, count only if the
- * set explicitly lists their deletion. Kubernetes removes finished Jobs without asking the webhook.
- */
-function leftoversIn({
-  timeline: { claims, seen },
-  catalogue,
-}: Situation): ReadonlyMap<string, readonly string[]> {
-  const leftovers = new Map<string, string[]>();
-  for (const [id, { digest, set }] of claims) {
-    if (digest !== GONE || seen.get(id)?.digest === GONE) continue;
-    const isThere = (seen.has(id) && !isJob(id)) || catalogue.recordsOf(set)[0]?.deletes.has(id) === true;
-    if (!isThere || seen.get(`/Namespace//${splitObjectId(id).namespace}`)?.digest === GONE) continue;
-    const ids = leftovers.get(set) ?? [];
-    ids.push(id);
-    leftovers.set(set, ids);
+function isDue(
+  status: AppliedPredicate['status'],
+  { set, start }: StartedSet,
+  situation: Situation,
+): boolean {
+  const [startMs, nowMs] = [Date.parse(start.time), situation.now.getTime()];
+  if (status === 'partial') return nowMs >= startMs + patienceMs(situation);
+  if (status !== 'extra') return true;
+  const lastMs = [...set.objects.keys()].reduce(
+    (latest, id) => Math.max(latest, Date.parse(situation.timeline.seen.get(id)?.time ?? start.time)),
+    startMs,
+  );
+  return nowMs >= lastMs + Math.min(PRUNING_MS, patienceMs(situation));
+}
+
+function stateOf(
+  id: string,
+  object: ApprovedObject,
+  started: StartedSet,
+  situation: Situation,
+  { isSent, inspection }: Evidence,
+): ObjectState {
+  const { seen, claims } = situation.timeline;
+  const admitted = seen.get(id);
+  if (inspection !== undefined && !isSecretId(id)) return storedState(id, object, started, inspection);
+  if (inspection !== undefined)
+    return admitted?.digest === object.digest || isHook(object) ? 'unconfirmed' : 'missing';
+  // The pipeline says that an adopted set already runs. The webhook has admitted none of it, and must not sign that it has.
+  if (started.start.how === 'adopted') return 'unconfirmed';
+  const hasRun = isJob(id) && admitted?.digest === GONE && admitted.time >= started.start.time;
+  if (admitted?.digest === object.digest || hasRun || claims.get(id)?.digest !== object.digest)
+    return 'applied';
+  return !isSent(id) || isHook(object) ? 'unconfirmed' : 'missing';
+}
+
+function storedState(
+  id: string,
+  object: ApprovedObject,
+  { set, summary }: StartedSet,
+  inspection: Inspection,
+): ObjectState {
+  const { timeline } = inspection.situation;
+  const version = versionOf(id, object.digest, inspection.situation);
+  const stored = version === undefined ? 'unknown' : readBack(version, inspection);
+  if (stored === 'unknown' || stored === 'forbidden') return 'unreadable';
+  if (isStored(stored) && isApplied(version, inspection))
+    return stored.isAvailable || isHook(object) ? 'applied' : 'unready';
+  const wasStored = timeline.stored.get(id)?.digest === object.digest;
+  if (isHook(object)) {
+    // A hook that was admitted for this set, and never read back, was refused afterwards. Any other hook has finished, or has not run.
+    const admitted = timeline.seen.get(id);
+    const since = timeline.admitted.get(set.digest)?.since;
+    const isRefused = since !== undefined && admitted?.digest === object.digest && admitted.time >= since;
+    return isRefused && !wasStored ? 'missing' : 'unconfirmed';
   }
-  return leftovers;
+  // An earlier release did not note the Jobs of its complete sets.
+  const hasExpired = stored === 'absent' && (wasStored || summary?.startsWith('complete') === true);
+  return isJob(id) && hasExpired ? 'unconfirmed' : 'missing';
+}
+
+/** The objects that should be gone and may still exist, by the set that removes them. Jobs and hooks count only if it lists their deletion. */
+function leftoversIn(
+  situation: Situation,
+  { isSent, inspection }: Evidence,
+): ReadonlyMap<string, readonly string[]> {
+  const { timeline, catalogue } = situation;
+  const { claims, seen } = timeline;
+  const isLeft = (id: string, isListed: boolean): boolean => {
+    const runsOnce = (): boolean =>
+      isJob(id) || catalogue.listing(id).some(({ objects }) => [objects.get(id) ?? []].flat().some(isHook));
+    if (inspection !== undefined && !isSecretId(id))
+      return inspection.cluster.read(id) !== 'absent' && (isListed || !runsOnce());
+    const namespace = `/Namespace//${splitObjectId(id).namespace}`;
+    const isDeleted = [id, namespace].some((one) => seen.get(one)?.digest === GONE);
+    return isSent(id) && !isDeleted && (isListed || (seen.has(id) && !runsOnce()));
+  };
+  const left = [...claims].filter(
+    ([id, { digest, set }]) =>
+      digest === GONE && isLeft(id, catalogue.recordsOf(set)[0]?.deletes.has(id) === true),
+  );
+  return new Map(
+    [...Map.groupBy(left, ([, { set }]) => set)].map(([set, ids]) => [set, ids.map(([id]) => id)]),
+  );
 }

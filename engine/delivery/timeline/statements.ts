@@ -107,8 +107,8 @@ function split(event: DeliveryEvent): readonly DeliveryEvent[] {
 }
 
 /** Fills batches up to the limit. Without events there is one empty batch, because an empty snapshot is a snapshot too. */
-function batchesOf(events: readonly DeliveryEvent[]): readonly (readonly DeliveryEvent[])[] {
-  const batches: DeliveryEvent[][] = [[]];
+export function batchesOf<T>(events: readonly T[]): readonly (readonly T[])[] {
+  const batches: T[][] = [[]];
   let bytes = 0;
   for (const event of events) {
     const size = Buffer.byteLength(JSON.stringify(event)) + 1;

@@ -15,14 +15,16 @@ import {
   openDeferredRecorder,
 } from '../../recording/deferred.ts';
 import type { PolicyScope } from '../configuration/scope.ts';
-import { openGapReporter } from './reporter.ts';
+import { type GapReporterOptions, openGapReporter } from './reporter.ts';
 import type { SealSigner } from './seal.ts';
 import { openCoverageStore } from './state.ts';
 import { type ConfigurationWatch, watchConfiguration } from './watching.ts';
 
 export type { ConfigurationWatch } from './watching.ts';
 
-export interface CoverageOptions extends Omit<DeferredRecorderOptions, 'onLoss'> {
+export interface CoverageOptions
+  extends Omit<DeferredRecorderOptions, 'onLoss'>,
+    Pick<GapReporterOptions, 'onEnded'> {
   /** The state folder. */
   readonly state: string;
   /** The requests that the policies need, with the protected environments; undefined until policies are loaded. */
@@ -44,11 +46,11 @@ const TICK_MS = 2_000;
  * gap.
  */
 export function openCoverage(options: CoverageOptions): Coverage {
-  const { gauges, log, now, recording } = options;
+  const { gauges, log, now, recording, onEnded } = options;
   const store = openCoverageStore(options.state, log);
   const environments = () => options.scope()?.protection?.environments.filter(isProtected) ?? [];
   const isActive = (): boolean => environments().length > 0;
-  const reporter = openGapReporter({ store, recording, environments, gauges, log, now });
+  const reporter = openGapReporter({ store, recording, environments, onEnded, gauges, log, now });
   const later = openDeferredRecorder({
     ...options,
     onLoss: ({ from, to, records }) =>

@@ -26,6 +26,8 @@ export interface GapReporterOptions {
   readonly recording: Pick<ServerRecorder, 'record'>;
   /** The protected environments. */
   readonly environments: () => readonly Pick<Environment, 'name' | 'cluster'>[];
+  /** Called for each gap that has ended. */
+  readonly onEnded?: ((gap: Required<Pick<Gap, 'from' | 'to'>>) => void) | undefined;
   readonly gauges: Gauges;
   readonly log: Log;
   readonly now: () => Date;
@@ -38,6 +40,7 @@ export function openGapReporter({
   store,
   recording,
   environments,
+  onEnded,
   gauges,
   log,
   now,
@@ -76,6 +79,7 @@ export function openGapReporter({
       reported.set(gap.cause, now().getTime() / 1000);
       store.write({ unrecorded: withGap(store.read().unrecorded, gap) });
       void flush();
+      if (gap.to !== undefined) onEnded?.({ from: gap.from, to: gap.to });
     },
     flush,
   };

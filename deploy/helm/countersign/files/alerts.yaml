@@ -126,6 +126,20 @@ groups:
         annotations:
           summary: "An approved set in {{ $labels.environment }} is only partly applied, or has left objects behind."
           description: Run "countersign records list --type applied". The statement names the missing and the extra objects.
+      - alert: CountersignDrift
+        expr: max by (namespace, environment, kind) (countersign_drift_objects{job="countersign"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Objects in {{ $labels.environment }} differ from what was approved ({{ $labels.kind }})."
+          description: Run "countersign status". It names each object, its paths and who changed it. Undo the change, or have it approved.
+      - alert: CountersignDriftUnknown
+        expr: max by (namespace, environment) (countersign_unreadable_resources{job="countersign"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The server cannot read some objects of {{ $labels.environment }}, so it cannot confirm them or find their drift."
+          description: Run "countersign doctor". It prints the missing rights.
       - alert: CountersignAuditStale
         expr: time() - max by (namespace) (countersign_audit_last_success_timestamp_seconds{job="countersign"}) > 3 * 300 or max by (namespace) (countersign_audit_complete{job="countersign"}) == 0 or max by (namespace) (countersign_audit_leader{job="countersign"}) == 0
         for: 30m
