@@ -4,6 +4,7 @@
 import { AttestError, type AttestErrorCode } from '../attest/error.ts';
 import { CodedError, codeOf, errorField, messageOf, whyOf } from '../base/error.ts';
 import { oneLine, visible } from '../base/escape/log.ts';
+import { isSetNotice } from '../engine/evaluate/decide/notices.ts';
 import { UNREAD } from '../engine/evaluate/decide/unread.ts';
 import type { Decision } from '../engine/index.ts';
 import { EngineError, type EngineErrorCode, type Problem } from '../engine/index.ts';
@@ -29,7 +30,9 @@ export class ClosedPipeError extends Error {
 export function exitOf(decision: Decision, failOn: 'fail' | 'warn'): ExitCode {
   if (decision.verdict === 'error') return isOnlyUnread(decision) ? 3 : 4;
   if (decision.verdict === 'deny') return 1;
-  return failOn === 'warn' && decision.findings.some((finding) => finding.result === 'warn') ? 1 : 0;
+  return failOn === 'warn' && decision.findings.some((one) => one.result === 'warn' && !isSetNotice(one))
+    ? 1
+    : 0;
 }
 
 /** Whether unreadable files are the only reason for the verdict "error". */

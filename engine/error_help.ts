@@ -378,6 +378,10 @@ export const ADMISSION_HELP = {
     cause: 'Argo CD is syncing a revision without a record in force.',
     fix: 'Approve and check the revision, then sync again: docs/guides/delivery-tools.md.',
   },
+  'delivery.drift': {
+    cause: 'An audit found an object of a protected environment that is changed, missing or unapproved.',
+    fix: 'Apply the approved set again, or have the change approved: docs/reference/delivery.md#drift.',
+  },
   'delivery.promotion': {
     cause: 'The promoted Rollout differs from the approved one.',
     fix: 'Have its revision approved, then promote again: docs/guides/delivery-tools.md.',

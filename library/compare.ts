@@ -17,6 +17,7 @@ import type { Document } from '../engine/manifest/index.ts';
 import { inNamespace, scopesOf } from '../engine/record/listable.ts';
 import { normalFormOf } from '../engine/record/normal.ts';
 import { objectOf } from '../engine/record/set.ts';
+import { isUnnamedTest } from '../engine/record/unpinned.ts';
 import { isDefinition } from '../engine/schema/index.ts';
 import { objectsIn } from '../project/discover/documents.ts';
 import { readAll } from '../project/discover/paths.ts';
@@ -108,8 +109,8 @@ export async function compareManifests(options: CompareOptions): Promise<Compari
   // Fills in missing namespaces. A custom kind whose scope is unknown counts as namespaced (`?? true`).
   const placed = (list: readonly Document[]) =>
     byId(inNamespace(list, namespace, (id) => scopes(id) ?? true));
-  const approved = placed(documents);
-  const given = placed(await read(options.given, options));
+  const approved = placed(documents.filter((one) => !isUnnamedTest(one)));
+  const given = placed((await read(options.given, options)).filter((one) => !isUnnamedTest(one)));
   const stored = placed(await optional(options.stored));
   // Both sides get the defaults that the API server would add (`expectObjects`, `asAdmitted`), so that a default is no difference.
   const prepared = await expectObjects([...approved.values()].map(normalFormOf), { toolchain, kubernetes });

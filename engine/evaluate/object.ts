@@ -11,8 +11,8 @@ import type { Change, ScaledObject } from './change.ts';
 import { applyExemptions } from './decide/exempt.ts';
 import type { Finding } from './decide/finding.ts';
 import { inheritedOf } from './decide/inherited.ts';
+import { setNotices } from './decide/notices.ts';
 import { hasNewHolders } from './decide/roles.ts';
-import { unpinnedFindings } from './decide/unpinned.ts';
 import { type DocumentResult, reviewDocument } from './document.ts';
 import { MOVED_RULE, movedFindings, ownWriteFinding } from './environment.ts';
 import { settleExisting } from './existing.ts';
@@ -77,11 +77,11 @@ function reviewByRules(document: Document, context: ObjectContext): ReviewedObje
     inputOptions,
     findingsOn,
   });
-  const open = change.phase === 'check' ? unpinnedFindings(document) : [];
+  const notices = change.phase === 'check' ? setNotices(document, rules.environment?.protects) : [];
   return {
     ...reviewed,
     proofs,
-    findings: exempted([...findings, ...movedFindings(rules, change, document, time), ...open], context),
+    findings: exempted([...findings, ...movedFindings(rules, change, document, time), ...notices], context),
   };
 }
 

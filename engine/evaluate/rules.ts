@@ -10,6 +10,7 @@ import { type DeclaredActors, declaredActorsOf } from '../delivery/actor/index.t
 import type { Inventory } from '../inventory/inventory.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { ObjectSchema } from '../schema/index.ts';
+import type { EnvironmentBinding } from './binding.ts';
 import type { Phase } from './decide/decision.ts';
 import {
   ALL_RULES,
@@ -22,6 +23,7 @@ import {
 } from './decide/enforcement.ts';
 import { strictestLimit } from './decide/fail_on.ts';
 import type { Finding, Severity } from './decide/finding.ts';
+import type { ProtectedObjects } from './decide/notices.ts';
 
 /** The environment whose rules are applied. */
 export interface EvaluatedEnvironment {
@@ -39,6 +41,8 @@ export interface EvaluatedEnvironment {
   readonly elsewhere?: readonly string[];
   /** How many seconds after an allow its set may be applied for the first time. */
   readonly startWithin?: number;
+  /** Set if the environment requires a record. Absent in stored inputs of earlier versions, whose checks named no unprotected objects. */
+  readonly protects?: ProtectedObjects;
 }
 
 /** The rules, people and settings of one environment. `environment` is absent if there is no Project. */
@@ -56,6 +60,10 @@ export interface EnvironmentRules {
   readonly failOn?: Severity;
   readonly environment?: EvaluatedEnvironment;
   readonly projectDigest?: string;
+  /** What checks and approvals are bound to. Absent: the whole Project. */
+  readonly binding?: EnvironmentBinding;
+  /** On a server: when it loaded this version of the Project and policies, as Unix time in milliseconds. */
+  readonly loadedMs?: number;
   /** SHA-256 (hex) of the trust settings that people's signatures were verified against. Absent if the Project has no signed statements. */
   readonly trustDigest?: string;
   /** The schema of Kubernetes. Absent if it is switched off, and at admission, where the API server has already checked the object. */
@@ -114,6 +122,7 @@ export function unionOf(
   const {
     environment: _none,
     standing: _own,
+    binding: _binding,
     trustDigest: _trustDigest,
     failOn: _limit,
     existing: _existing,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the Project's settings for an environment into the form that the evaluator takes: whether each rule denies or only warns, which
 // exemptions apply, and which namespaces the environment has.
+
+import { isProtected } from '../../engine/config/delivery.ts';
 import { exemptionsIn } from '../../engine/config/exemptions.ts';
 import { hasDynamicNamespaces, takenFrom } from '../../engine/config/namespaces.ts';
 import { type Environment, type Project, startSeconds } from '../../engine/config/project.ts';
@@ -65,5 +67,11 @@ function evaluatedEnvironment(environment: Environment, project: Project | undef
         : { namespaces }),
     ...(elsewhere.length === 0 ? {} : { elsewhere }),
     startWithin: startSeconds(environment),
+    ...(isProtected(environment) && {
+      protects: {
+        ...(!hasDynamicNamespaces(environment) && { namespaces: namespaces ?? [] }),
+        ...(environment.clusterScoped === true && { clusterScoped: true }),
+      },
+    }),
   };
 }

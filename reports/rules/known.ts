@@ -52,6 +52,7 @@ export const OWN_RULES: readonly string[] = [
   'record.revoked',
   'set.test-hook',
   'set.unpinned',
+  'set.unprotected',
 ] satisfies readonly FindingCode[];
 
 /** The metadata of a rule that reports use. */

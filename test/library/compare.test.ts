@@ -37,6 +37,19 @@ describe('compare', () => {
     });
   }, 120_000);
 
+  it('lets no manifest unpin another path than a checksum or a caBundle', async () => {
+    const text = (value: string): string =>
+      `apiVersion: v1\nkind: Pod\nmetadata: {name: a, annotations: {checksum/a: ${value}, b: ${value}}}\nspec: {containers: [{name: a, image: ${value}}]}\n`;
+    const pathsOf = async (given: string) => {
+      const { objects } = await compare({ approved: file(text('countersign/unpinned')), given: file(given) });
+      return objects.flatMap(({ differences }) => differences.map(({ path }) => path)).sort();
+    };
+    const others = ['/metadata/annotations/b', '/spec/containers/0/image'];
+    expect(await pathsOf(text('abcdef01'))).toEqual(others);
+    const missing = text('countersign/unpinned').replace('checksum/a: countersign/unpinned, ', '');
+    expect(await pathsOf(missing)).toEqual(['/metadata/annotations/checksum~1a']);
+  }, 120_000);
+
   it('allows marks, mutations and stored values only if they are named', async () => {
     const marked = file(map('a', 'data: {a: b}', '{app.kubernetes.io/managed-by: Helm}'));
     const options: readonly Partial<CompareOptions>[] = [

@@ -4,9 +4,13 @@
 import { isProtected } from '../../engine/config/delivery.ts';
 import { environmentOfNamespace, needsCluster } from '../../engine/config/namespaces.ts';
 import type { Environment } from '../../engine/config/project.ts';
-import type { PolicyReference } from '../../engine/evaluate/decide/decision.ts';
+import type { Approvals } from '../../engine/delivery/bundle/set.ts';
+import type { Load } from '../../engine/delivery/bundle/stale.ts';
+import { splitObjectId } from '../../engine/delivery/ids.ts';
+import type { PolicyInForce } from '../../engine/evaluate/binding.ts';
 import type { Placement } from '../../engine/index.ts';
 import type { LoadedProject } from '../../project/project.ts';
+import type { ApprovedName } from '../registration/configuration/named.ts';
 
 /** The settings for the delivery check from one load of the Project. */
 export interface ProtectionSettings {
@@ -15,7 +19,11 @@ export interface ProtectionSettings {
   /** The environment that evaluates every request. Undefined: the namespace of a request decides. */
   readonly only: string | undefined;
   /** The policies in force, by environment. */
-  readonly policies: ReadonlyMap<string, readonly PolicyReference[]>;
+  readonly policies: ReadonlyMap<string, readonly PolicyInForce[]>;
+  /** The environment of an APIService or custom object without a namespace that an approved set names. */
+  readonly environmentNaming?: (id: string) => string | undefined;
+  /** The versions that this server has loaded, by environment. */
+  readonly loads?: ReadonlyMap<string, readonly Load[]>;
 }
 
 export const evaluatedEnvironments = ({ found, only }: ProtectionSettings): readonly Environment[] =>
@@ -23,6 +31,22 @@ export const evaluatedEnvironments = ({ found, only }: ProtectionSettings): read
 
 export const protectedEnvironments = (protection: ProtectionSettings): readonly Environment[] =>
   evaluatedEnvironments(protection).filter(isProtected);
+
+/** The objects without a namespace in the sets. An invalid change bundle cannot add one. */
+export const namesWithoutNamespace = ({ sets }: Approvals): readonly ApprovedName[] =>
+  sets
+    .filter(({ refusal }) => refusal === undefined)
+    .flatMap(({ objects, deletes, environment }) =>
+      [...objects.keys(), ...deletes]
+        .filter((id) => splitObjectId(id).namespace === '')
+        .map((id) => ({ id, environment })),
+    );
+
+/** The environment that protects an object by its name, if any. */
+export function environmentOfNamed(id: string, protection: ProtectionSettings): Environment | undefined {
+  const name = protection.environmentNaming?.(id);
+  return protectedEnvironments(protection).find((one) => one.name === name);
+}
 
 /**
  * The environment of a namespace, by the same rules that choose its policies.

@@ -56,7 +56,8 @@ export interface RegistrationOptions {
 }
 
 /** The steps of a server's start, in their order. The inherited methods track which requests the API server must send to the webhook. */
-export interface Registration extends Pick<ScopeTracker, 'use' | 'useKinds' | 'isSent' | 'scope'> {
+export interface Registration
+  extends Pick<ScopeTracker, 'use' | 'useNames' | 'environmentNaming' | 'isSent' | 'scope'> {
   /** Chooses the record key, shared or local, and passes it to `open`, which opens the ledger. */
   withKeys<T>(open: (key: OpenedKey) => Promise<T>): Promise<T>;
   /** The current certificate. Rejects with {WebhookError} STATE_UNUSABLE | HOST_NAME | CLUSTER_* */
@@ -108,6 +109,7 @@ function inCluster(
   const tracker = openScopeTracker({
     project: options.project,
     exempt: configuration?.exempt ?? [connection.namespace],
+    kinds: configuration?.kinds,
     watching: configuration && { api, log: runtime.log, onChange: () => loop?.wake() },
   });
 

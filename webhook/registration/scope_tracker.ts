@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Tracks which requests the API server must send to this server (its scope). The scope changes with the loaded policies, the kinds in
+// Tracks which requests the API server must send to this server (its scope). The scope changes with the loaded policies, the objects in
 // approved sets, and the ConfigMaps that list namespaces. Each change wakes the loop that updates the webhook configuration.
 import { isDeepStrictEqual } from 'node:util';
 import type { Project } from '../../engine/config/project.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
 import { type ClusterApi, openWatch } from '../../kube/index.ts';
 import type { Log } from '../observability/log.ts';
-import { type PolicyScope, policyScopeOf } from './configuration/scope.ts';
+import type { KindReference } from './configuration/kinds.ts';
+import type { ApprovedName } from './configuration/named.ts';
+import { clusterProtectionOf, type PolicyScope, policyScopeOf } from './configuration/scope.ts';
 import { isSentToWebhook } from './configuration/sent.ts';
 
 export interface ScopeTrackerOptions {
@@ -14,6 +16,8 @@ export interface ScopeTrackerOptions {
   readonly project: Project | undefined;
   /** The exempt namespaces besides kube-system. */
   readonly exempt: readonly string[];
+  /** The kinds of `--judge-kind`. */
+  readonly kinds?: readonly KindReference[] | undefined;
   /** The means to watch the ConfigMaps and to wake the loop. Absent if somebody else manages the configuration. */
   readonly watching?:
     | { readonly api: ClusterApi; readonly log: Log; readonly onChange: () => void }
@@ -23,8 +27,10 @@ export interface ScopeTrackerOptions {
 export interface ScopeTracker {
   /** Takes the compiled policies after each load. */
   use(parts: PackedEvaluator): void;
-  /** Takes the kinds in all approved sets, so that their cluster-scoped custom kinds are sent too. The core group is ''. */
-  useKinds(kinds: readonly { readonly group: string; readonly kind: string }[]): void;
+  /** Takes the objects without a namespace in all approved sets, so that the APIServices and custom objects among them are sent too. */
+  useNames(names: readonly ApprovedName[]): void;
+  /** The environment of an object that is sent because an approved set names it. Undefined for every other object. */
+  environmentNaming(id: string): string | undefined;
   /** Whether the API server sends the writes of an object of a protected environment. @param id `<group>/<Kind>/<namespace>/<name>` */
   isSent(id: string): boolean;
   /** Undefined until policies are loaded. */
@@ -32,15 +38,22 @@ export interface ScopeTracker {
   stop(): Promise<unknown>;
 }
 
-export function openScopeTracker({ project, exempt, watching }: ScopeTrackerOptions): ScopeTracker {
+export function openScopeTracker({
+  project,
+  exempt,
+  kinds = [],
+  watching,
+}: ScopeTrackerOptions): ScopeTracker {
   let parts: PackedEvaluator | undefined;
-  let approved: Parameters<ScopeTracker['useKinds']>[0] = [];
+  let approved: readonly ApprovedName[] = [];
   let scope: PolicyScope | undefined;
+  let cluster = clusterProtectionOf(scope, kinds);
   const watches = new Map<string, { stop(): Promise<void> }>();
 
   /** Computes the scope again, and keeps one watch open for each ConfigMap that lists the namespaces of an environment. */
   function update(): void {
     scope = parts && policyScopeOf(parts, project, approved);
+    cluster = clusterProtectionOf(scope, kinds);
     if (watching === undefined) return;
     const paths = (scope?.protection?.environments ?? [])
       .flatMap(({ namespacesFrom }) => namespacesFrom?.configMap ?? [])
@@ -61,16 +74,13 @@ export function openScopeTracker({ project, exempt, watching }: ScopeTrackerOpti
       parts = loaded;
       update();
     },
-    useKinds(kinds) {
-      if (watching === undefined || isDeepStrictEqual(kinds, approved)) return;
-      approved = kinds;
+    useNames(names) {
+      if (watching === undefined || isDeepStrictEqual(names, approved)) return;
+      approved = names;
       update();
     },
-    isSent: (id) =>
-      isSentToWebhook(
-        { exempt: ['kube-system', ...exempt], clusterKinds: scope?.protection?.clusterKinds },
-        id,
-      ),
+    environmentNaming: (id) => cluster.named.get(id),
+    isSent: (id) => isSentToWebhook({ exempt: ['kube-system', ...exempt], ...cluster }, id),
     scope: () => scope,
     stop: () => Promise.all([...watches.values()].map((watch) => watch.stop())),
   };

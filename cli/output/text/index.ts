@@ -2,8 +2,10 @@
 // The report for people. A few findings are printed one after the other, each with its object and remedy. More findings are grouped
 // by rule, and by default the report fits a screen.
 // `textReport` chooses between by_object.ts and by_rule.ts, and adds the table of rules (table.ts) and the verdict (summary.ts).
+// notices.ts lists the notices about a set.
 
 import { plural } from '../../../base/text.ts';
+import { isSetNotice } from '../../../engine/evaluate/decide/notices.ts';
 import type { Decision, Finding } from '../../../engine/index.ts';
 import { countedText, exemptionsIn } from '../../../reports/html/report/exemptions.ts';
 import type { ReportContext } from '../context.ts';
@@ -12,6 +14,7 @@ import { byPlace } from '../place_order.ts';
 import { findingLines } from './by_object.ts';
 import { allBlocks, blocksWithin, type ReportLines } from './by_rule.ts';
 import { DEFAULT_LAYOUT, nextLine, type TextLayout } from './layout.ts';
+import { noticeLines } from './notices.ts';
 import { type Paint, paintFor } from './paint.ts';
 import { verdictLines } from './summary.ts';
 import { tableOf } from './table.ts';
@@ -21,8 +24,17 @@ import { wrap } from './wrap.ts';
 const FEW = 5;
 
 export function textReport(decision: Decision, context: ReportContext): string {
-  const paint = paintFor(context.colour);
   const { findings } = decision;
+  if (findings.length <= FEW || context.layout?.group === 'object')
+    return reportOf(findings, decision, context);
+  const { notices = [], others = [] } = Object.groupBy(findings, (one) =>
+    isSetNotice(one) ? 'notices' : 'others',
+  );
+  return text(noticeLines(notices)) + reportOf(others, decision, context);
+}
+
+function reportOf(findings: readonly Finding[], decision: Decision, context: ReportContext): string {
+  const paint = paintFor(context.colour);
   const layout = context.layout ?? DEFAULT_LAYOUT;
   const last = verdictLines(decision, context, paint);
   const next =

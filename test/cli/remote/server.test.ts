@@ -2,6 +2,7 @@
 // `check --server` against a server in this process: the same decision as the server's own `check`, and an error if it has none.
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { writeRandomChart } from '../../engine/render/random_chart.ts';
 import { unproved } from '../../expect.ts';
 import { countersign, type Outcome } from '../world.ts';
 import { podOf, type Running, remove, type Shop, serve, shopOf } from './shop.ts';
@@ -51,6 +52,19 @@ describe('a check at a server', () => {
     });
     expect(verified.exit).toBe(0);
     expect(readFileSync(`${record}.set.txt`, 'utf8')).toMatch(/^[0-9a-f]{64} {2}\/Pod\/shop\/web\n$/);
+  });
+
+  it('records a chart with random values under the digest of every rendering, and lists what is unpinned', async () => {
+    const [chart, record] = [writeRandomChart(shop.path('chart')), shop.path('chart.json')];
+    const flags = ['--root', chart, '--namespace', 'shop'];
+    const { out } = await production('chart', [...flags, '--record', record, '--format', 'json']);
+    const rules = JSON.parse(out)
+      .findings.map(({ rule }: { rule: string }) => rule)
+      .filter((rule: string) => rule.startsWith('set.'));
+    expect(rules).toEqual(['set.test-hook', 'set.unpinned', 'set.unpinned', 'set.unpinned']);
+    expect(readFileSync(`${record}.set.txt`, 'utf8')).toBe(
+      (await countersign(['render', chart, ...flags, '--digest'])).out,
+    );
   });
 
   it("does not send Countersign's own files from a folder", async () => {

@@ -54,7 +54,9 @@ export async function startListener(admin: Access, directory: string): Promise<L
         exempt: ['countersign'],
         kinds: [],
       };
-      const scope = policyScopeOf(undefined, project, [{ group: 'shop.example', kind: 'Approved' }]);
+      const scope = policyScopeOf(undefined, project, [
+        { id: 'shop.example/Approved//named', environment: 'production' },
+      ]);
       const configuration = buildConfiguration(
         settings,
         scope,

@@ -56,6 +56,7 @@ export async function kinds({ admin, listener, tally }: Routing): Promise<void> 
     ...(await sent(sample('rbac.authorization.k8s.io/v1', 'ClusterRole', undefined))),
     ...(await sent(sample('storage.k8s.io/v1', 'StorageClass', undefined, { provisioner: 'a.example/b' }))),
     ...(await sent(sample('shop.example/v1', 'Approved', undefined))),
+    ...(await sent(sample('shop.example/v1', 'Approved', undefined, { metadata: { name: 'named' } }))),
     ...(await sent(sample('shop.example/v1', 'Machine', undefined))),
     ...(await sent(sample('v1', 'Node', undefined))),
   ];
@@ -72,17 +73,21 @@ export async function kinds({ admin, listener, tally }: Routing): Promise<void> 
       ]),
   );
   await tally.check(
-    'other namespaces and objects without a namespace send only what rules evaluate',
+    'other namespaces and objects without a namespace send only what rules evaluate or a set names',
     async () =>
       void expectSame(
         'requests',
         [await inside('trial'), await inside('countersign'), await outside()],
-        [[...writes('configmaps'), 'CREATE deployments'], [], writes('clusterroles')],
+        [
+          [...writes('configmaps'), 'CREATE deployments'],
+          [],
+          [...writes('clusterroles'), ...all('approveds')],
+        ],
       ),
   );
   await listener.use({ environments: [guarded({ namespaces: ['shop'], clusterScoped: true })] });
   await tally.check(
-    'a protected clusterScoped environment sends built-in and approved kinds, but no nodes',
+    'a protected clusterScoped environment sends built-in kinds and named objects, but no nodes',
     async () =>
       void expectSame('requests', await outside(), [
         ...all('clusterroles'),

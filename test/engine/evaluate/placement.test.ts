@@ -25,6 +25,36 @@ const changeIn = (namespace: string, more: Partial<Change> = {}): Change => ({
   ...more,
 });
 
+describe('an object without a namespace that a set names', () => {
+  it('belongs to the environment of the set, but cannot evade the rules of the clusterScoped one', () => {
+    const environments = [
+      { name: 'shop', tier: 'other' },
+      { name: 'platform', tier: 'other', clusterScoped: true },
+    ] as const;
+    const strict = policyOf('conftest', { 'main.deny': (input) => (input['kind'] === 'Root' ? ['no'] : []) });
+    const evaluator = openProjectEvaluator(
+      { environments, unmapped: 'deny', policies: [], digest: '' },
+      new Map([
+        ['shop', { ...rules, environment: environments[0] }],
+        ['platform', { ...rules, policies: [strict], environment: environments[1] }],
+      ]),
+    );
+    const outcome = (kind: string) => {
+      const documents = [documentOf({ apiVersion: 'shop.example/v1', kind, metadata: { name: 'a' } })];
+      const delivery = { findings: [], placement: { environment: 'shop' } };
+      const { decision } = evaluator.review(
+        { phase: 'admission', operation: 'CREATE', documents, sources: [], delivery },
+        FACTS,
+      );
+      return [decision.environment, decision.verdict];
+    };
+    expect([outcome('Pool'), outcome('Root')]).toEqual([
+      ['shop', 'allow'],
+      ['platform', 'deny'],
+    ]);
+  });
+});
+
 describe('a Project with a selector', () => {
   const project: Project = {
     environments: [

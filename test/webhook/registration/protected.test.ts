@@ -8,6 +8,7 @@ import { checkProtectionWebhooks } from '../../../webhook/doctor/protected.ts';
 import type { KindReference } from '../../../webhook/registration/configuration/kinds.ts';
 import { webhookManifest } from '../../../webhook/registration/configuration/manifest.ts';
 import { buildConfiguration, webhooksOf } from '../../../webhook/registration/configuration/model.ts';
+import { namedObjectsOf, selectionsOf } from '../../../webhook/registration/configuration/named.ts';
 import { policyScopeOf } from '../../../webhook/registration/configuration/scope.ts';
 import { isSentToWebhook } from '../../../webhook/registration/configuration/sent.ts';
 
@@ -55,15 +56,62 @@ describe('an object of an approved set', () => {
     ['storage.k8s.io/StorageClass//a', false, true],
     ['shop.example/Named//a', false, true],
     ['shop.example/Other//a', false, false],
+    ['shop.example/Other//b', true, true],
+    ['apiregistration.k8s.io/APIService//a', false, false],
     ['/Secret/flux-system/a', false, false],
     ['/Namespace//flux-system', false, false],
     ['coordination.k8s.io/Lease/shop/a', false, false],
     ['admissionregistration.k8s.io/ValidatingWebhookConfiguration//a', false, false],
   ])('with the id %s is sent to the webhook: %s, and with clusterScoped: %s', (id, ...wanted) => {
+    const named = new Map([['shop.example/Other//b', 'production']]);
     const kinds = [undefined, [{ group: 'shop.example', kind: 'Named' }]];
     expect(
-      kinds.map((clusterKinds) => isSentToWebhook({ exempt: ['flux-system'], clusterKinds }, id)),
+      kinds.map((clusterKinds) => isSentToWebhook({ exempt: ['flux-system'], clusterKinds, named }, id)),
     ).toEqual(wanted);
+  });
+});
+
+describe('objects that are protected by name', () => {
+  const API = 'apiregistration.k8s.io/APIService//v1.shop.example';
+  const namedBy = (environment: string, ...ids: readonly string[]) => ids.map((id) => ({ id, environment }));
+
+  it('are APIServices and custom objects, unless the whole kind is protected or a cluster depends on it', () => {
+    const others = [
+      'shop.example/Whole//a',
+      'shop.example/Widget/shop/a',
+      '/Node//a',
+      'cilium.io/CiliumNode//a',
+    ];
+    const approved = namedBy('production', 'shop.example/Pool//a', API, ...others);
+    expect([...namedObjectsOf(approved, [PRODUCTION], [{ kind: 'Whole' }]).keys()]).toEqual([
+      API,
+      'shop.example/Pool//a',
+    ]);
+  });
+
+  it('cannot be taken from the clusterScoped environment or from production by a set of another one', () => {
+    const staging: Environment = { ...PRODUCTION, name: 'staging', tier: 'staging' };
+    const approved = [...namedBy('staging', API), ...namedBy('production', API), ...namedBy('platform', API)];
+    const platform: Environment = { ...staging, name: 'platform', clusterScoped: true };
+    const environments = [
+      [staging],
+      [staging, PRODUCTION],
+      [staging, PRODUCTION, platform],
+      [{ ...staging, require: [] }],
+    ];
+    expect(environments.map((some) => namedObjectsOf(approved, some).get(API))).toEqual([
+      'staging',
+      'production',
+      'platform',
+      undefined,
+    ]);
+  });
+
+  it('are spread over several webhooks, because a condition has a size limit', () => {
+    const ids = Array.from({ length: 5_000 }, (_, index) => `shop.example/Pool//pool-${index}`);
+    const expressions = selectionsOf(ids).map(({ condition }) => condition.expression);
+    expect(expressions.map(({ length }) => length < 100_000)).toEqual([true, true, true]);
+    expect(expressions.join().match(/shop\.example\/Pool\/\/pool-\d+/g)).toEqual(ids);
   });
 });
 

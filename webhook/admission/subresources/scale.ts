@@ -3,10 +3,11 @@
 // workload that is scaled. This file reads that workload, but only if a rule needs it.
 
 import { at, listAt, textAt } from '../../../base/json/fields.ts';
+import { pluralOf } from '../../../engine/delivery/reach.ts';
 import type { ScaledObject } from '../../../engine/evaluate/change.ts';
 import { REACH } from '../../../engine/policy/reads/reach.ts';
 import { ClusterError } from '../../../kube/error.ts';
-import { kindOfRule, pluralOf } from '../../registration/configuration/kinds.ts';
+import { kindOfRule } from '../../registration/configuration/kinds.ts';
 import type { ParsedReview } from '../review.ts';
 import { missingObject, type RequestResource, resourceOf, type StoredObjectReader } from './reading.ts';
 

@@ -3,12 +3,11 @@
 
 import { at, listAt, textAt, textsAt } from '../../../base/json/fields.ts';
 import type { CustomKind } from '../../../engine/config/project.ts';
+import { CLUSTER_RESOURCES, isNeverProtected } from '../../../engine/delivery/reach.ts';
 import type { Cluster } from '../../../kube/access.ts';
 import { ClusterError } from '../../../kube/error.ts';
 import { listIn, parseResponse } from '../../../kube/pages.ts';
 import type { Resource } from '../../../kube/resources.ts';
-import { isNeverProtected } from '../../registration/configuration/kinds.ts';
-import { CLUSTER_RESOURCES } from '../../registration/configuration/rules.ts';
 
 export interface ProtectedResources {
   /** Each resource once, in the preferred version of its group if that has it. */

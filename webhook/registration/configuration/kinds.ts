@@ -2,10 +2,17 @@
 // Turns the kinds that policies evaluate (`Certificate`) into rules of the webhook configuration, which name resources (`certificates` in
 // `cert-manager.io`). Resources that a cluster needs in order to recover are never included, because they must work while the webhook is
 // down.
+import {
+  CLUSTER_RESOURCES,
+  type GroupKind,
+  isNeverProtected,
+  isNeverSent,
+  pluralOf,
+} from '../../../engine/delivery/reach.ts';
 import { BUILT_IN_GROUPS } from '../../../engine/manifest/custom/field_names.ts';
 import { kindsOfGroup } from '../../../engine/schema/table.ts';
 import { UsageError } from '../../../project/usage.ts';
-import { CHANGES, CLUSTER_RESOURCES, FIXED_RULES, type ResourceRule, WRITES } from './rules.ts';
+import { CHANGES, FIXED_RULES, type ResourceRule, WRITES } from './rules.ts';
 
 /** A kind that the webhook should evaluate. */
 export interface KindReference {
@@ -53,65 +60,6 @@ const KNOWN_GROUPS: Readonly<Record<string, readonly string[]>> = {
   'security.istio.io': ['PeerAuthentication'],
   'source.toolkit.fluxcd.io': ['Bucket', 'GitRepository', 'HelmRepository', 'OCIRepository'],
 };
-
-/** Groups that leader election, logins, nodes, pod networks, audit reports or the removal of the webhook depend on. */
-const NEVER_GROUPS: ReadonlySet<string> = new Set([
-  'admissionregistration.k8s.io',
-  'apiregistration.k8s.io',
-  'authentication.k8s.io',
-  'authorization.k8s.io',
-  'certificates.k8s.io',
-  'coordination.k8s.io',
-  'events.k8s.io',
-  'flowcontrol.apiserver.k8s.io',
-  'internal.apiserver.k8s.io',
-  'openreports.io',
-  'storagemigration.k8s.io',
-  'wgpolicyk8s.io',
-]);
-
-/**
- * Single resources that a cluster depends on in the same way, by group. Secrets are here because their values must stay with the API
- * server.
- */
-const NEVER_RESOURCES: Readonly<Record<string, readonly string[]>> = {
-  '': ['bindings', 'componentstatuses', 'events', 'nodes', 'secrets'],
-  'cilium.io': ['ciliumendpoints', 'ciliumendpointslices', 'ciliumidentities', 'ciliumnodes'],
-  'crd.projectcalico.org': ['blockaffinities', 'ipamblocks', 'ipamhandles'],
-  'networking.k8s.io': ['ipaddresses', 'servicecidrs'],
-  'resource.k8s.io': ['resourceslices'],
-  'storage.k8s.io': ['csinodes', 'csistoragecapacities', 'volumeattachments'],
-};
-
-/**
- * A protected namespace sends every kind to the webhook, except these groups and resources (`group/resource`). The list extends the two
- * above, but omits Secrets, whose changes need approval there.
- */
-export const NEVER_PROTECTED = {
-  groups: [
-    ...NEVER_GROUPS,
-    // Evictions, and reports of scanners.
-    'aquasecurity.github.io',
-    'lifecycle.k8s.io',
-    'reports.kyverno.io',
-  ].sort(),
-  resources: [
-    ...Object.entries(NEVER_RESOURCES).flatMap(([group, some]) => some.map((one) => `${group}/${one}`)),
-    'autoscaling.k8s.io/verticalpodautoscalercheckpoints',
-    'networking.gke.io/servicenetworkendpointgroups',
-    'networking.k8s.aws/policyendpoints',
-  ]
-    .filter((name) => name !== '/secrets')
-    .sort(),
-} as const;
-
-export const isNeverProtected = ({ group, resource }: Omit<KindResource, 'kind'>): boolean =>
-  NEVER_PROTECTED.groups.includes(group) || NEVER_PROTECTED.resources.includes(`${group}/${resource}`);
-
-/** Whether a resource stays outside the webhook even if a policy names its kind. */
-const isNeverSent = ({ group, resource }: Omit<KindResource, 'kind'>): boolean =>
-  NEVER_GROUPS.has(group) ||
-  (Object.hasOwn(NEVER_RESOURCES, group) && NEVER_RESOURCES[group]?.includes(resource) === true);
 
 /** Reads `Kind` or `Kind.group`; undefined for any other text. */
 function parseKindName(text: string): KindReference | undefined {
@@ -194,16 +142,17 @@ export const everyKindOf = (served: readonly KindResource[]): readonly KindRefer
     .filter((one) => !isNeverProtected(one) && !NOT_STORED.includes(one.kind))
     .map(({ group, kind }) => ({ group, kind, isOptional: true }));
 
+/** Whether one of the references means this kind. A reference without a group matches every group. */
+export const isKindAmong = (references: readonly KindReference[], one: GroupKind): boolean =>
+  references.some(({ group = one.group, kind }) => group === one.group && kind === one.kind);
+
 /** The webhook rules that protect objects without a namespace: the built-in `CLUSTER_RESOURCES`, and the requested custom kinds. */
 export function clusterRulesOf(
   requested: readonly KindReference[],
   served: readonly KindResource[],
 ): readonly ResourceRule[] {
   const custom = served.filter(
-    (one) =>
-      !BUILT_IN_GROUPS.has(one.group) &&
-      !isNeverProtected(one) &&
-      requested.some(({ group = one.group, kind }) => group === one.group && kind === one.kind),
+    (one) => !BUILT_IN_GROUPS.has(one.group) && !isNeverProtected(one) && isKindAmong(requested, one),
   );
   return [...Map.groupBy([...CLUSTER_RESOURCES, ...custom], ({ group }) => group)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -235,15 +184,6 @@ function knownResources(): readonly KindResource[] {
     kinds.map((kind) => ({ group, kind })),
   );
   return [...builtIn, ...custom].map((one) => ({ ...one, resource: pluralOf(one.kind) }));
-}
-
-/**
- * The resource name of a built-in or known kind. It may be wrong for other kinds, because a CustomResourceDefinition can choose any plural.
- */
-export function pluralOf(kind: string): string {
-  const name = kind.toLowerCase();
-  if (name === 'endpoints') return name;
-  return name.endsWith('s') ? `${name}es` : `${name.replace(/([^aeiou])y$/, '$1ie')}s`;
 }
 
 const isFixed = ({ group, resource }: KindResource): boolean =>

@@ -24,7 +24,7 @@ import {
 import { buildProtectionWebhooks, notExempt, WEBHOOK_NAME, type WebhookEntry } from './protected.ts';
 import type { NamespaceLists } from './protected_namespaces.ts';
 import { FIXED_RULES, type ResourceRule } from './rules.ts';
-import type { PolicyScope } from './scope.ts';
+import { clusterProtectionOf, type PolicyScope } from './scope.ts';
 import { AUTOSCALED_DOWN, SCALE_RULE, subresourceRulesOf } from './subresources.ts';
 import { type ClientAddress, clientAddressOf, type WebhookTarget } from './target.ts';
 
@@ -109,10 +109,10 @@ export function buildConfiguration(
     ...rules,
     ...(hasLabels ? [NAMESPACE_UPDATES] : []),
   ];
-  const { environments = [], clusterKinds } = scope.protection ?? {};
+  const { environments = [] } = scope.protection ?? {};
+  const { clusterKinds, named } = clusterProtectionOf(scope, settings.kinds);
   // The rules for objects without a namespace. `clusterKinds` is undefined if no environment protects such objects.
-  const clusterRules =
-    clusterKinds === undefined ? [] : clusterRulesOf([...clusterKinds, ...settings.kinds], served);
+  const clusterRules = clusterKinds === undefined ? [] : clusterRulesOf(clusterKinds, served);
   const { namespaceLabels: labels } = scope;
   const protection = buildProtectionWebhooks({
     environments,
@@ -122,6 +122,7 @@ export function buildConfiguration(
     excepted,
     namespaceLabels: labels,
     clusterRules,
+    named: [...named.keys()],
   });
   return {
     name: settings.name,

@@ -17,8 +17,9 @@ import {
   withName,
 } from './cel.ts';
 import { changesLabels, FIXED_CONDITIONS, STATUS_UPDATE, volumeGrowth } from './conditions.ts';
+import { selectionsOf } from './named.ts';
 import { describeProtectedNamespaces, type LabelTerm, type NamespaceLists } from './protected_namespaces.ts';
-import { RECOVERY_CONDITIONS } from './recovery.ts';
+import { BOOKKEEPING_KINDS, RECOVERY_CONDITIONS } from './recovery.ts';
 import { CHANGES, type ResourceRule, WRITES } from './rules.ts';
 import { SCALE_RULE, statusRuleOf } from './subresources.ts';
 
@@ -45,6 +46,8 @@ export interface ProtectionInputs {
   readonly namespaceLabels: readonly string[];
   /** The rules for objects without a namespace. */
   readonly clusterRules: readonly ResourceRule[];
+  /** The ids of the objects that are protected by name. */
+  readonly named: readonly string[];
 }
 
 export const WEBHOOK_NAME = 'admit.countersign.dev';
@@ -80,8 +83,8 @@ const IS_NAMESPACE = resourceIn(['/namespaces']);
 const NAMESPACE = `${IS_NAMESPACE} ? request.name : has(request.namespace) ? request.namespace : ''`;
 
 /**
- * Builds one entry for namespaces that are protected by name (`named`), one for each label selector (`selected`), and one for syncs of Argo
- * CD. `conditions` are for the first entry, and keep syncs from it. Both lists are empty if no environment is protected.
+ * Builds one entry for namespaces that are protected by name (`named`), one for each label selector (`selected`), one for syncs of Argo
+ * CD, and those for `single` objects. `conditions` are for the first entry, and keep syncs from it. Both lists are empty if no environment is protected.
  */
 export function buildProtectionWebhooks(inputs: ProtectionInputs): {
   readonly hooks: readonly WebhookEntry[];
@@ -141,7 +144,16 @@ export function buildProtectionWebhooks(inputs: ProtectionInputs): {
     conditions: [{ why: 'writes that start no such sync', name: 'starts-a-sync', expression: isSync }],
     rules: SYNC_RULES,
   };
-  return { hooks: [named, ...selected, sync], conditions: [notSync] };
+  const single = selectionsOf(inputs.named).map(
+    ({ rules, condition }, index): WebhookEntry => ({
+      why: 'APIServices and custom objects without a namespace that an approved set names.',
+      name: `named-${index + 1}.${WEBHOOK_NAME}`,
+      selector: [],
+      conditions: [condition, ...shared.filter((one) => one !== BOOKKEEPING_KINDS)],
+      rules,
+    }),
+  );
+  return { hooks: [named, ...selected, sync, ...single], conditions: [notSync] };
 }
 
 /** Excludes the first webhook's requests, so that none is recorded twice. Requests that its `excepted` conditions skip are still sent. */

@@ -3,9 +3,9 @@
 // namespace, so these conditions exclude Kubernetes' own housekeeping. They read no label or annotation, because a requester could set
 // those.
 import { CONTROLLER_MANAGER } from '../../../engine/controllers/users.ts';
+import { NEVER_PROTECTED } from '../../../engine/delivery/reach.ts';
 import type { MatchCondition } from './cel.ts';
 import { anyOf, byUser, celList, IS_DELETE, resourceIn, unless } from './cel.ts';
-import { NEVER_PROTECTED } from './kinds.ts';
 
 /** The users of Kubernetes' controllers that delete objects, for example when an owner, node or namespace is gone. */
 const DELETERS: readonly string[] = [
@@ -35,12 +35,14 @@ const DELETERS: readonly string[] = [
 
 const IS_POD = resourceIn(['/pods']);
 
+export const BOOKKEEPING_KINDS: MatchCondition = {
+  why: 'leases, events and other bookkeeping that a cluster needs in order to run',
+  name: 'not-bookkeeping',
+  expression: `!${anyOf([`request.resource.group in ${celList(NEVER_PROTECTED.groups)}`, resourceIn(NEVER_PROTECTED.resources)])}`,
+};
+
 export const RECOVERY_CONDITIONS: readonly MatchCondition[] = [
-  {
-    why: 'leases, events and other bookkeeping that a cluster needs in order to run',
-    name: 'not-bookkeeping',
-    expression: `!${anyOf([`request.resource.group in ${celList(NEVER_PROTECTED.groups)}`, resourceIn(NEVER_PROTECTED.resources)])}`,
-  },
+  BOOKKEEPING_KINDS,
   {
     why: 'writes of the API server itself, which does not start if one of them fails',
     name: 'not-by-api-server',

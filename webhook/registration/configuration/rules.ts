@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The fixed rules of the webhook configuration: the resources that the API server always sends to the webhook, whatever the policies are.
+import type { GroupResource } from '../../../engine/delivery/reach.ts';
 
 export interface ResourceRule {
   /** The comment in the printed configuration. */
@@ -113,11 +114,6 @@ export const FIXED_RULES: readonly ResourceRule[] = [
   },
 ];
 
-export interface GroupResource {
-  readonly group: string;
-  readonly resource: string;
-}
-
 /** The resources of Kubernetes that the webhook evaluates when they are written. An audit evaluates their existing objects. */
 export const EVALUATED_RESOURCES: readonly GroupResource[] = FIXED_RULES.filter(
   ({ operations, isCustom }) => operations === WRITES && isCustom !== true,
@@ -126,15 +122,3 @@ export const EVALUATED_RESOURCES: readonly GroupResource[] = FIXED_RULES.filter(
     resources.filter((resource) => !resource.includes('/')).map((resource) => ({ group, resource })),
   ),
 );
-
-/** The built-in resources without a namespace that a protected `clusterScoped` environment covers. */
-export const CLUSTER_RESOURCES: readonly GroupResource[] = Object.entries({
-  '': ['persistentvolumes'],
-  'apiextensions.k8s.io': ['customresourcedefinitions'],
-  'networking.k8s.io': ['ingressclasses'],
-  'node.k8s.io': ['runtimeclasses'],
-  'rbac.authorization.k8s.io': ['clusterrolebindings', 'clusterroles'],
-  'resource.k8s.io': ['deviceclasses', 'devicetaintrules'],
-  'scheduling.k8s.io': ['priorityclasses'],
-  'storage.k8s.io': ['csidrivers', 'storageclasses', 'volumeattributesclasses'],
-}).flatMap(([group, resources]) => resources.map((resource) => ({ group, resource })));

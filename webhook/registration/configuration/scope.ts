@@ -6,9 +6,9 @@ import { selectorKeys } from '../../../engine/config/namespaces.ts';
 import type { Environment, Project } from '../../../engine/config/project.ts';
 import { promotionCondition } from '../../../engine/delivery/gitops/index.ts';
 import { type PackedEvaluator, type PackedRules, ruleSetsOf } from '../../../engine/evaluate/packed.ts';
-import { BUILT_IN_GROUPS } from '../../../engine/manifest/custom/field_names.ts';
 import { REACH } from '../../../engine/policy/reads/reach.ts';
 import { type KindReference, kindOfRule } from './kinds.ts';
+import { type ApprovedName, namedObjectsOf } from './named.ts';
 
 /** The requests that loaded policies need. */
 export interface PolicyScope {
@@ -29,8 +29,10 @@ export interface PolicyScope {
 interface ProtectionScope {
   /** All environments of the cluster. If the patterns of two match a namespace, an unprotected one may win over a protected one. */
   readonly environments: readonly Environment[];
-  /** The custom kinds that may exist without a namespace. Undefined if such objects are not protected. */
+  /** The custom kinds without a namespace that the Project names. Undefined if no protected environment is `clusterScoped`. */
   readonly clusterKinds: readonly KindReference[] | undefined;
+  /** The objects without a namespace that approved sets name. */
+  readonly approved?: readonly ApprovedName[];
 }
 
 /**
@@ -54,12 +56,12 @@ const WORKLOADS: readonly KindReference[] = [
  * Collects the Kubernetes kinds that policies name, the Project's custom kinds and `WORKLOADS`, and adds the protected environments.
  * @param parts the compiled policies: `{ project, environments }`, or `{ rules }` if one environment evaluates every request (`--env`)
  * @param initialProject the Project at the server's start. It is used if `parts` is undefined or has no Project
- * @param approved the kinds of the approved sets
+ * @param approved the objects without a namespace that approved sets name
  */
 export function policyScopeOf(
   parts: PackedEvaluator | undefined,
   initialProject: Project | undefined,
-  approved: readonly KindReference[] = [],
+  approved: readonly ApprovedName[] = [],
 ): PolicyScope {
   const loadedProject = parts !== undefined && 'project' in parts ? parts.project : undefined;
   const named = parts === undefined ? [] : ruleSetsOf(parts).flatMap(kindsOfRules);
@@ -81,12 +83,27 @@ export function policyScopeOf(
   };
   if (!environments.some(isProtected)) return forRules;
   const clusterKinds = environments.some((one) => one.clusterScoped === true && isProtected(one))
-    ? [
-        ...kindsOfProject(loadedProject ?? initialProject),
-        ...approved.filter(({ group = '' }) => !BUILT_IN_GROUPS.has(group)),
-      ]
+    ? kindsOfProject(loadedProject ?? initialProject)
     : undefined;
-  return { ...forRules, protection: { environments, clusterKinds } };
+  return { ...forRules, protection: { environments, clusterKinds, approved } };
+}
+
+/** The protection of objects without a namespace. */
+export interface ClusterProtection {
+  /** The custom kinds whose objects are all protected. Undefined if no protected environment is `clusterScoped`. */
+  readonly clusterKinds: readonly KindReference[] | undefined;
+  /** The environments of the objects that are protected by name, by their ids. */
+  readonly named: ReadonlyMap<string, string>;
+}
+
+/** Says which objects without a namespace are protected. `further` are the kinds of `--judge-kind`. */
+export function clusterProtectionOf(
+  scope: PolicyScope | undefined,
+  further: readonly KindReference[],
+): ClusterProtection {
+  const { environments = [], clusterKinds: stated, approved = [] } = scope?.protection ?? {};
+  const clusterKinds = stated && [...stated, ...further];
+  return { clusterKinds, named: namedObjectsOf(approved, environments, clusterKinds) };
 }
 
 /** With `serve --env`, that environment has every namespace and the objects without one. */

@@ -1,5 +1,5 @@
 apiVersion: v1
-kind: Secret
+kind: ConfigMap
 metadata: {name: token}
-stringData:
+data:
   token: {{ randAlphaNum 20 }}
