@@ -73,7 +73,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       lists: listsBeside(file),
       ...(environment === undefined ? {} : { environment }),
       ...(cluster === undefined ? {} : { cluster }),
-      ...(project === undefined ? {} : { projectDigest: project.digest }),
+      ...(project === undefined ? {} : { project }),
     },
   );
   const failed = checks.filter(({ holds }) => !holds);

@@ -11,7 +11,7 @@ import {
   RECORD_FILE,
   type Refusal,
 } from '../../engine/delivery/bundle/index.ts';
-import type { PolicyReference } from '../../engine/evaluate/decide/decision.ts';
+import { type PolicyInForce, policiesInForce } from '../../engine/evaluate/binding.ts';
 import type { Check } from '../../engine/record/prove.ts';
 import { openYamlReader, type YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readChange } from '../../project/changes/read.ts';
@@ -124,7 +124,7 @@ async function policiesOf(
   }: { readonly found: LoadedProject; readonly environment: Environment; readonly reader: YamlReader },
   args: Args,
   io: Io,
-): Promise<readonly PolicyReference[]> {
+): Promise<readonly PolicyInForce[]> {
   if (args.has('no-policies')) return [];
   const { prepare } = await import('../../project/policies/prepare.ts');
   const request = {
@@ -133,9 +133,7 @@ async function policiesOf(
     ...policiesFromFlags(args, reader),
     bundles: bundleSettings(args, io, found),
   };
-  return (await prepare(request, findInstallation(), reader)).rules.policies.map(
-    ({ reference }) => reference,
-  );
+  return policiesInForce((await prepare(request, findInstallation(), reader)).rules);
 }
 
 type CheckWithRemedy = Check & Pick<Refusal, 'remedy'>;

@@ -11,6 +11,7 @@ import { canonicalBytes } from '../record/canonical.ts';
 import type { RegoLimits } from '../rego/limits.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import { actorFaults } from './actors.ts';
+import { settingsDigestsOf } from './binding.ts';
 import { durationMs, type ProjectDelivery } from './delivery.ts';
 import { declaredTwice } from './duplicates.ts';
 import { type Exemption, exemptionFaults } from './exemptions.ts';
@@ -90,9 +91,11 @@ export interface Project extends ProjectDelivery {
   readonly limits?: Partial<RegoLimits>;
   /** SHA-256 (hex) of the Project's canonical JSON. */
   readonly digest: string;
+  /** SHA-256 (hex) of the settings that affect each environment, by its name. Without it, approvals and records bind `digest`. */
+  readonly settingsDigests?: Readonly<Record<string, string>>;
 }
 
-type ProjectDocument = Partial<Omit<Project, 'digest'>>;
+type ProjectDocument = Partial<Omit<Project, 'digest' | 'settingsDigests'>>;
 
 /**
  * Reads a Project. Unknown keys are errors, because a misspelt key must not silently disable a check.
@@ -122,6 +125,7 @@ export function readProject(source: Source, reader: YamlReader): Project {
     unmapped: stated.unmapped ?? 'deny',
     policies: stated.policies ?? [],
     digest: hash('sha256', canonicalBytes(document.json), 'hex'),
+    settingsDigests: settingsDigestsOf(stated),
   };
 }
 

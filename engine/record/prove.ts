@@ -5,7 +5,9 @@ import { type Trust, type VerifiedRecord, verifyRecord } from '../../attest/inde
 import { SKEW_MS } from '../../base/clock.ts';
 import { plural, quotedList } from '../../base/text.ts';
 import { fitsAny } from '../config/names.ts';
+import type { Project } from '../config/project.ts';
 import { EngineError } from '../index.ts';
+import { hasSameApprovers, hasSameSettings } from './binding.ts';
 import { describeSetSize, type FindList, type ListedObjects, objectsOf } from './listing.ts';
 import { DECISION_TYPES, type DecisionPredicate, decisionOf } from './predicate.ts';
 import { relationsOf } from './relations.ts';
@@ -25,7 +27,8 @@ export interface RecordExpectations {
   /** The expected cluster. Absent: the check fails if the record is limited to clusters. `any`: the cluster is not compared. */
   readonly cluster?: string | { readonly is: 'any' };
   readonly namespace?: string;
-  readonly projectDigest?: string;
+  /** The Project that the record must have been decided under. Edits that the record does not bind may differ. */
+  readonly project?: Project;
   /** SHA-256 (hex) of policies that must be among the evaluated ones. Empty: any policy will do. */
   readonly policyDigests: readonly string[];
   /** Finds the listing of a large record. Without it, such a record does not hold. */
@@ -230,9 +233,12 @@ function policyCheck({ policies }: DecisionPredicate, { policyDigests }: RecordE
   return { name: 'policies', holds: policies.length > 0 && missing.length === 0, detail: parts.join(', ') };
 }
 
-function projectCheck({ projectDigest }: DecisionPredicate, expected: RecordExpectations): Check {
-  const holds = expected.projectDigest === undefined || expected.projectDigest === projectDigest?.sha256;
+function projectCheck(decided: DecisionPredicate, { project }: RecordExpectations): Check {
+  const { projectDigest } = decided;
   const what = projectDigest === undefined ? 'no Project' : `the Project sha256:${projectDigest.sha256}`;
-  const fault = holds ? '' : `, not sha256:${expected.projectDigest}`;
-  return { name: 'project', holds, detail: `decided under ${what}${fault}` };
+  if (project === undefined || project.digest === projectDigest?.sha256)
+    return { name: 'project', holds: true, detail: `decided under ${what}` };
+  const holds = hasSameSettings(decided, project) && hasSameApprovers(decided, project);
+  const relation = holds ? 'which has the same settings for this environment as' : 'not';
+  return { name: 'project', holds, detail: `decided under ${what}, ${relation} sha256:${project.digest}` };
 }

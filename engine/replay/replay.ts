@@ -74,7 +74,7 @@ function withRecordedName(
 
 /**
  * Copies from the record the fields that no evaluation computes: the application, the revision, and each policy's `content` digest. Only
- * protected environments record that digest, but all environments share one stored policy.
+ * environments with approvals or protection record that digest, but all environments share one stored policy.
  */
 function withRecordedFields(
   evaluation: Evaluation,
@@ -118,6 +118,7 @@ export function evaluateAgain(
     ...(failOn === undefined ? {} : { failOn }),
     ...(environment === undefined ? {} : { environment }),
     ...(projectDigest === undefined ? {} : { projectDigest }),
+    ...(stored.rules.binding && { binding: stored.rules.binding }),
     ...(strictErrors === undefined ? {} : { strictErrors }),
     ...(standing === undefined ? {} : { standing }),
     ...(schemaMinor === undefined ? {} : { schema: openSchema({ minor: schemaMinor, enforcement }) }),

@@ -37,8 +37,8 @@ export interface BundleRequest {
   readonly takesFlags: boolean;
   readonly data: Readonly<Record<string, unknown>>;
   readonly settings: BundleSettings;
-  /** Whether the policies are for a protected environment. They then get a digest of their rules that is the same on every machine. */
-  readonly isProtected?: boolean;
+  /** Whether the environment has approvals or is protected. The policies then get a digest that is the same on every machine. */
+  readonly isBound?: boolean;
   readonly limits?: Partial<RegoLimits>;
   /** Runs the Rego built-in functions that a Wasm module does not contain. */
   readonly builtins: BuiltinServer;
@@ -132,7 +132,7 @@ async function load(
     parameters,
     data,
     builtins: request.builtins,
-    ...(request.isProtected === true && {
+    ...(request.isBound === true && {
       rulesDigest: rulesDigest(withoutTests(joined.sources).map(({ text }) => text)),
     }),
     ...(request.limits === undefined ? {} : { limits: request.limits }),

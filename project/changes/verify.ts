@@ -6,6 +6,7 @@ import { gather, type StatementFile, verifiedAt } from '../../engine/approvals/i
 import type { Environment, Project } from '../../engine/config/project.ts';
 import { behindRecord } from '../../engine/delivery/bundle/behind.ts';
 import { notAChangeBundle, RECORD_FILE, readChangeContent } from '../../engine/delivery/bundle/files.ts';
+import { withStaleAdvice } from '../../engine/delivery/bundle/in_force.ts';
 import {
   type ApprovedSet,
   type ChangeFiles,
@@ -19,13 +20,14 @@ import {
   provedDecision,
 } from '../../engine/delivery/bundle/record.ts';
 import { type KnownRevocations, undeliveredIn } from '../../engine/delivery/bundle/revoked.ts';
+import type { Load } from '../../engine/delivery/bundle/stale.ts';
 import {
   approvedSet,
   type ClaimedChange,
   environmentOfChange,
   refusedSet,
 } from '../../engine/delivery/bundle/verify.ts';
-import type { PolicyReference } from '../../engine/evaluate/decide/decision.ts';
+import type { PolicyInForce } from '../../engine/evaluate/binding.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { provedFile, trustOf } from '../people/standing.ts';
 import type { LoadedProject } from '../project.ts';
@@ -37,7 +39,9 @@ export interface VerifyChangeOptions {
   /** The name of the caller's cluster, which the record must be valid for. */
   readonly cluster?: string | undefined;
   /** The policies in force, by environment. */
-  readonly policies: ReadonlyMap<string, readonly PolicyReference[]>;
+  readonly policies: ReadonlyMap<string, readonly PolicyInForce[]>;
+  /** On a server: the versions that it has loaded, by environment. They tell whether the server or a record is out of date. */
+  readonly loads?: ReadonlyMap<string, readonly Load[]> | undefined;
   /** All known statements and revoking records. Bundles that get the same list and time share the work of verifying it. */
   readonly statements: readonly StatementFile[];
   readonly now: Date;
@@ -75,7 +79,11 @@ export async function verifyChange(
   const decided = cached(decisions, change, () =>
     provedDecision(content.record, { trust, environment: environment.name, at }),
   );
-  if (isRefusal(decided)) return refusedSet(change, environment.name, decided);
+  const loads = options.loads?.get(environment.name) ?? [];
+  if (isRefusal(decided)) {
+    const record = { time: claimed.time ?? '', projectDigest: claimed.projectDigest };
+    return refusedSet(change, environment.name, withStaleAdvice(decided, record, { project, loads }));
+  }
   // The record must be an allow for this environment, this cluster and exactly these objects, and must not be dated in the future.
   const refusal =
     unscopedRefusal(decided) ?? decisionRefusal(decided, content, cluster) ?? earlyRefusal(decided, now);
@@ -87,7 +95,7 @@ export async function verifyChange(
   const behind = await Promise.all(named.map((file) => provedFile({ ...file, isOwn: false }, project, now)));
   const known = await knownIn(environment, trust, options);
   const policies = options.policies.get(environment.name);
-  return approvedSet(change, decided, { project, environment, trust, behind, known, policies, now });
+  return approvedSet(change, decided, { project, environment, trust, behind, known, policies, loads, now });
 }
 
 const unscopedRefusal = ({ scope }: DecisionPredicate): Refusal | undefined =>

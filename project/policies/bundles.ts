@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Loads the policy bundles among the policies of a check. The Project's policy bundles stay separate from those that flags add.
 
-import { isProtected } from '../../engine/config/delivery.ts';
+import { isBound } from '../../engine/evaluate/binding.ts';
 import {
   type Policy,
   readLibraries,
@@ -64,7 +64,7 @@ async function loadGroup(
   const stated: Record<string, unknown> = Object.assign({}, ...extras.map(({ parameters }) => parameters));
   const loaded = await loadBundles(
     {
-      isProtected: isProtected(environment ?? {}),
+      isBound: isBound(environment),
       references: extras.map(({ path }) => path),
       name: [...new Set(extras.map(({ path }) => path))].map((path) => policyName(path, request)).join('+'),
       versions: new Map(extras.map(({ path, regoVersion }) => [path, regoVersion])),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two steps that packs and policy folders share: compile Rego to Wasm, then load it with its parameters and data.
 
-import { isProtected } from '../../engine/config/delivery.ts';
+import { isBound } from '../../engine/evaluate/binding.ts';
 import { digestSources } from '../../engine/policy/compile.ts';
 import { rulesDigest } from '../../engine/policy/content.ts';
 import {
@@ -60,8 +60,8 @@ export async function load(
     Object.entries(facts.parameters).filter(([code]) => own.has(code) || Object.hasOwn(stated, code)),
   );
   const limits = request.project?.limits ?? {};
-  // The webhook of a protected environment must recognise the pipeline's policies, so they get a digest that is equal on every machine.
-  const portable = isProtected(request.environment ?? {}) ? { rulesDigest: rulesDigest(facts.texts) } : {};
+  // The webhook and the approvers must recognise the pipeline's policies, so they get a digest that is equal on every machine.
+  const portable = isBound(request.environment) ? { rulesDigest: rulesDigest(facts.texts) } : {};
   const policy = loadPolicy(compiled, { name, revision, parameters, data, limits, builtins, ...portable });
   // Compiling the schemas of parameters takes longer than a whole small check, so `checkOnce` caches that these parameters passed.
   const schemas = policy.rules.flatMap((rule) =>

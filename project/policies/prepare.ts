@@ -4,6 +4,7 @@
 
 import { isAbsolute, relative } from 'node:path';
 import { declaredActorsOf } from '../../engine/delivery/actor/index.ts';
+import { bindingOf } from '../../engine/evaluate/binding.ts';
 import type { EnvironmentRules } from '../../engine/evaluate/index.ts';
 import { EngineError } from '../../engine/index.ts';
 import {
@@ -85,6 +86,7 @@ async function loadAll(request: PolicyRequest, tools: Tools): Promise<PreparedRu
   const { environment: _required, ...ofFlags } = request;
   const flagged = chosen.length === 0 ? [] : [await loadPacks(chosen, ofFlags, tools, notes, policies)];
   policies.push(...flagged);
+  const packs = policies.length;
   // A verification key makes every path a policy bundle, so that no unsigned folder is loaded beside the signed ones.
   const isBundle = ({ path }: PolicyEntry): boolean =>
     request.bundles.verificationKey !== undefined || path.startsWith('oci://') || isBundlePath(path);
@@ -111,8 +113,11 @@ async function loadAll(request: PolicyRequest, tools: Tools): Promise<PreparedRu
   ]);
   // `rules` is everything that the evaluator needs: the policies, and the Project's settings for applying them.
   const actors = project && declaredActorsOf(project);
+  const own = policies.slice(packs).filter((policy) => !flagged.includes(policy));
+  const binding = project && environment && bindingOf(project, environment, own);
   const rules: EnvironmentRules = {
     policies,
+    ...(binding && { binding }),
     ...(actors && { actors }),
     ...settingsOf(request, tools),
     ...(project === undefined ? {} : { projectDigest: project.digest }),

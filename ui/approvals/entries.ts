@@ -212,7 +212,9 @@ export function answersIn(
     // count, such as `expired`, or undefined. `authors` is empty because only the change knows them: `withChangeDetails` checks them later.
     const alike = given.get(subject) ?? [];
     const own = alike.find((each) => each.id === id && each.person === person);
-    const context = { environment, setDigest: subject, time: now, origin: { authors: [] } };
+    // Only a check knows the current policies, so the approval's own are assumed here.
+    const policiesDigest = own?.binding?.policiesDigest;
+    const context = { environment, setDigest: subject, time: now, origin: { authors: [] }, policiesDigest };
     // An environment that requires no approvals has no roles, so the reason there is `role`: "does not have the role".
     const excluded = duty && own ? exclusionsOf({ ...duty, given: alike }, context)(own) : 'role';
     const why = excluded && (ENDED[excluded] ?? `${person} ${EXCLUSION_PHRASES[excluded]}`);

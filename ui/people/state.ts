@@ -80,7 +80,10 @@ export function approvalState(
   bySet.set(duty, sets);
   const [environment, setDigest] = [decision.scope.environment ?? '', decision.set.digest.sha256];
   const given = sets.get(setDigest) ?? [];
-  const { got } = countApprovals({ ...duty, given }, { environment, setDigest, time: now, origin });
+  const { got } = countApprovals(
+    { ...duty, given },
+    { environment, setDigest, time: now, origin, policiesDigest: decision.policiesDigest?.sha256 },
+  );
   const authors = [...origin.authors, ...given.flatMap(({ imported }) => imported?.authorNames ?? [])];
   const counted = given.filter(({ id, person }) =>
     got.some((one) => one.digest === id && one.person === person),

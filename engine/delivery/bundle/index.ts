@@ -4,7 +4,7 @@
 // - files.ts writes and reads the format. behind.ts selects the signed statements that a record rests on.
 // - verify.ts turns a change bundle into an approved set (set.ts), with these checks:
 //   - record.ts: signature, verdict and scope
-//   - in_force.ts: the Project and the policies
+//   - in_force.ts: the settings and the policies. stale.ts tells whether the server or the record is out of date
 //   - backing.ts and people.ts: approvals, waivers and break-glass
 //   - revoked.ts: revocations and rejections
 // `claimedRecord` and `claimedStatement` read a record without verifying it. The `…_FILE` and `…_FOLDER` constants are paths in a bundle.

@@ -14,7 +14,7 @@ export interface PolicyReference {
   readonly digest: string;
   /** Digest of the sources that the policy was compiled from. */
   readonly sources: string;
-  /** Only in protected environments: a digest of rules, parameters and data that is the same on every machine. */
+  /** Only in environments with approvals or protection: a digest of rules, parameters and data that is the same on every machine. */
   readonly content?: string;
 }
 

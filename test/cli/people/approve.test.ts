@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two people approve, one of them twice, a third deploys; then each link is broken in turn.
 import { createPrivateKey } from 'node:crypto';
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { afterAll, describe, expect, it, jest } from '@jest/globals';
 import { countersign } from '../world.ts';
 import { APPROVALS, checked, objectOf, predicateOf, type Shop, shopOf } from './shop.ts';
@@ -121,6 +121,32 @@ DIR/signed/approval-ID.json: carol approves sha256:SHA for "production"
     there.put('countersign.yaml', `${there.read('countersign.yaml')}strictErrors: true\n`);
     const other = await checked(there, 'alice');
     expect(messages(other.decision)).toContain('carol approved for another version of the Project');
+  });
+
+  it('outlive edits that cannot affect their environment, but not a change of its policies', async () => {
+    const here = shop(APPROVALS);
+    const edit = (file: string, from: string, to: string) =>
+      here.put(file, here.read(file).replace(from, to));
+    await approve(here, 'carol');
+    edit('countersign.yaml', '[staging]', '[staging, play]');
+    edit('countersign.yaml', 'people:', 'people:\n  - {name: erin}');
+    edit('countersign.yaml', 'path: policy', 'path: moved');
+    renameSync(here.path('policy'), here.path('moved'));
+    mkdirSync(here.path('more'));
+    here.put('more/more.rego', 'package main\n\ndeny_more contains "never" if input.never\n');
+    expect((await checked(here, 'alice', ['--policy', here.path('more')])).exit).toBe(0);
+
+    const trust = ['--trust', here.path('state/trust.json'), '--approvals', here.path('signed')];
+    const verified = async () => (await here.run(['verify', 'record', here.path('r.json'), ...trust])).out;
+    edit('countersign.yaml', ', play]', ']');
+    expect(await verified()).toMatch(/^ok +project: .* which has the same settings .*\nok +approvals: /ms);
+    edit('countersign.yaml', '[carol, token]', '[carol]');
+    expect(await verified()).toMatch(/^no +project: /m);
+
+    edit('moved/main.rego', '"high"', '"low"');
+    expect(messages((await checked(here, 'alice')).decision)).toContain(
+      'carol approved for another version of the policies',
+    );
   });
 
   it('may be in a folder that the job supplies, and are still verified', async () => {

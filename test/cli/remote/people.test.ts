@@ -140,3 +140,15 @@ it('a check server allows a change during a break-glass, and warns about it', as
     err: 'warning: break-glass at the server: 2 denials go through\n',
   });
 });
+
+it('a job learns that the server may be out of date only if their Projects differ', async () => {
+  shop = await shopWithPeople();
+  server = await serve(shop);
+  const project = shop.path('server/countersign.yaml');
+  expect(await ask('job/web.yaml', ['--project', project])).toMatchObject({ exit: 1, err: '' });
+  shop.put('server/countersign.yaml', `${readFileSync(project, 'utf8')}exclude: [old]\n`);
+  expect(await ask('job/web.yaml', ['--project', project])).toMatchObject({
+    exit: 1,
+    err: expect.stringMatching(/the server's Project is out of date\nhint: reload the Project/),
+  });
+});

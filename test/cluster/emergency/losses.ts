@@ -53,7 +53,7 @@ export async function keyAndLedger(stage: Stage): Promise<ServeSettings> {
       await must(access, 'DELETE', CONFIGURATION);
       const serve = await startAgain(stage, access, settings, 'ledger');
       try {
-        await expectRun(terminal, CREATE, 1, ['delivery.record', 'another Project']);
+        await expectRun(terminal, CREATE, 1, ['delivery.record', 'its approvals do not hold']);
         const [first = '', second = ''] = await pages.bootstrap.run('ledger', terminal);
         expectParts('signers', first + second, ['1 more of security must sign', 'the quorum is complete']);
         await untilPrinted(terminal, CREATE, ALLOWED);

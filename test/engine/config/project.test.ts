@@ -83,6 +83,10 @@ issuers:
 describe('a Project', () => {
   it('has every setting of its file', () => {
     expect(read(FULL)).toEqual({
+      settingsDigests: {
+        dev: expect.stringMatching(/^[0-9a-f]{64}$/),
+        'production/eu': expect.stringMatching(/^[0-9a-f]{64}$/),
+      },
       apiVersion: 'countersign.dev/v1alpha1',
       kind: 'Project',
       environments: [

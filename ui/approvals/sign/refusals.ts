@@ -4,6 +4,7 @@
 
 import { isWaivable, mostDays, roleFault, signatoriesOf } from '../../../engine/approvals/index.ts';
 import type { Project } from '../../../engine/config/project.ts';
+import { hasSameSettings } from '../../../engine/record/binding.ts';
 import { trustOf } from '../../../project/people/standing.ts';
 import { listed, shortDigest } from '../../../reports/html/parts/index.ts';
 import type { WaiverRequest } from '../../people/index.ts';
@@ -106,7 +107,8 @@ export function approveRefusal(
   role: string,
 ): UiError | undefined {
   const state = approvals.roles.find((one) => one.role === role);
-  const [checked = '', now = ''] = [decision.projectDigest?.sha256, site.found()?.project.digest];
+  const project = site.found()?.project;
+  const [checked = '', now = ''] = [decision.projectDigest?.sha256, project?.digest];
   // A person may still sign a change that they approved in GitLab or GitHub, because a signature is the stronger evidence.
   const own = state?.given.find((one) => one.person === person);
   if (own !== undefined && own.how !== 'forge')
@@ -132,10 +134,10 @@ export function approveRefusal(
       'the objects could not be evaluated, so they cannot be approved',
       'fix the error, and check the change again',
     );
-  if (checked === now) return undefined;
+  if (project !== undefined && hasSameSettings(decision, project)) return undefined;
   return conflict(
     `the change was checked with another Project (sha256:${shortDigest(checked)}) than this server has (sha256:${shortDigest(now)})`,
-    'run the check again with the current Project, because its rules may find other things',
+    'run the check again with the current Project, because its rules may find other things; if the check has the newer one, ask an administrator to reload the server',
   );
 }
 

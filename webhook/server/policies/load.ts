@@ -3,10 +3,14 @@
 // evaluates every request. Otherwise each environment has its own rules, and the namespace of a request selects the environment. A load
 // also gathers each environment's signed statements and required attestations.
 
+import { statSync } from 'node:fs';
 import type { StatementFile } from '../../../engine/approvals/index.ts';
+import { settingsDigestOf } from '../../../engine/config/binding.ts';
 import { environmentOfNamespace } from '../../../engine/config/namespaces.ts';
 import { environmentNamed, type Project } from '../../../engine/config/project.ts';
 import { trustDigest } from '../../../engine/config/trust.ts';
+import { type Load, withLoad } from '../../../engine/delivery/bundle/stale.ts';
+import { policiesInForce } from '../../../engine/evaluate/binding.ts';
 import { packEnvironmentRules } from '../../../engine/evaluate/packed.ts';
 import type { LockFile } from '../../../engine/policy/release/index.ts';
 import type { BuiltinServer } from '../../../engine/rego/index.ts';
@@ -58,6 +62,7 @@ export function policyLoader(
   const reader = openYamlReader(settings.installation.toolchain);
   let isKnown = settings.hasProject;
   let compilations: Compilations | undefined;
+  let lastLoads: ReadonlyMap<string, readonly Load[]> = new Map();
   return async (memory) => {
     const file = settings.projectFile ?? (isKnown ? PROJECT_FILE : undefined);
     const found = settings.inCluster(findProject(file, reader));
@@ -66,6 +71,7 @@ export function policyLoader(
     const warnings = new Set<string>();
     const bundles = { ...settings.bundles(found), memory };
     compilations = new Compilations(compilations);
+    const loads = new Map(lastLoads);
     const loaded = await loadEvaluator({
       settings,
       notes,
@@ -76,7 +82,10 @@ export function policyLoader(
       now,
       published,
       compilations,
+      loads,
+      writtenMs: statSync(file ?? PROJECT_FILE, { throwIfNoEntry: false })?.mtimeMs,
     });
+    lastLoads = loads;
     for (const warning of warnings) warn(warning);
     for (const text of notes) note(text);
     return loaded;
@@ -94,6 +103,10 @@ interface LoadContext {
   readonly bundles: BundleSettings;
   /** Reuses what the previous load compiled, if the sources are unchanged. */
   readonly compilations: Compilations;
+  /** The versions that the server has had, by environment. This load adds its own. */
+  readonly loads: Map<string, readonly Load[]>;
+  /** When the file of the Project was last written. */
+  readonly writtenMs: number | undefined;
   readonly found: LoadedProject | undefined;
   readonly now: () => Date;
   /** Gives the signed statements of the record sources. */
@@ -177,14 +190,12 @@ const hasStatements = ({ statements, recordSources }: Project): boolean =>
 
 /** The settings for comparing writes with approved sets. They name the policies in force, under which a new record must have been made. */
 function protectionOf(
-  { found, settings }: LoadContext,
+  { found, settings, loads }: LoadContext,
   rules: ReadonlyMap<string, PreparedRules['rules']>,
 ): Pick<LoadedEvaluator, 'protection'> {
   if (found === undefined) return {};
-  const policies = new Map(
-    [...rules].map(([name, one]) => [name, one.policies.map(({ reference }) => reference)]),
-  );
-  return { protection: { found, only: settings.environment, policies } };
+  const policies = new Map([...rules].map(([name, one]) => [name, policiesInForce(one)]));
+  return { protection: { found, only: settings.environment, policies, loads } };
 }
 
 /**
@@ -284,6 +295,7 @@ async function rulesFor(
   load.notes.push(...prepared.notes);
   for (const warning of prepared.warnings) load.warnings.add(warning);
   if (load.found === undefined || environment === undefined) return prepared;
+  const loadedMs = noteLoad(load, load.found.project, environment.name, prepared.rules);
   // An environment that requires approvals needs a `standing` even without statements, because only then are the approvals found missing.
   if (!hasStatements(load.found.project) && environment.approvals === undefined) return prepared;
   const { standing, notes } = await gatherFor({
@@ -294,5 +306,24 @@ async function rulesFor(
   });
   load.notes.push(...notes);
   const digest = trustDigest(load.found.project);
-  return { ...prepared, rules: { ...prepared.rules, standing, trustDigest: digest } };
+  return { ...prepared, rules: { ...prepared.rules, standing, trustDigest: digest, loadedMs } };
+}
+
+/** Remembers this version of an environment, and returns when the server first loaded it. */
+function noteLoad(
+  { loads, writtenMs, now }: LoadContext,
+  project: Project,
+  name: string,
+  rules: PreparedRules['rules'],
+): number {
+  const timeMs = now().getTime();
+  const digests = [project.digest, settingsDigestOf(project, name) ?? project.digest];
+  const all = withLoad(loads.get(name) ?? [], {
+    timeMs,
+    writtenMs,
+    digests,
+    policies: policiesInForce(rules),
+  });
+  loads.set(name, all);
+  return all.at(-1)?.timeMs ?? timeMs;
 }

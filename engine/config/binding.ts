@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says which settings of the Project affect an environment. Approvals and the records of checks bind the digest of these settings, so an
+// edit that cannot affect the environment voids nothing. A key that is missing in the tables below is bound.
+import { hash } from 'node:crypto';
+import { at, isRecord } from '../../base/json/fields.ts';
+import { canonicalBytes } from '../record/canonical.ts';
+import type { PeopleSettings } from './people.ts';
+import type { Environment } from './sections.ts';
+
+/** `bound`: the whole value counts. `free`: nothing of it counts. A function returns the part that counts, or undefined for none. */
+type Binding = 'bound' | 'free' | ((value: unknown, environment: Environment) => unknown);
+
+/** The uses of keys that sign records and people's statements. Such a key is checked when its signature is counted. */
+const SIGNING_USES: readonly unknown[] = ['record', 'approval', 'waiver', 'break-glass', 'lock', 'import'];
+
+/** How each top-level key of the Project is bound. A test requires a row for each key of the schema. */
+export const PROJECT_BINDINGS: Readonly<Record<string, Binding>> = {
+  apiVersion: 'bound',
+  kind: 'bound',
+  customKinds: 'bound',
+  exclude: 'bound',
+  forges: 'bound',
+  inputs: 'bound',
+  inventory: 'bound',
+  issuers: 'bound',
+  limits: 'bound',
+  registries: 'bound',
+  statements: 'bound',
+  strictErrors: 'bound',
+  environments: (_all, own) => boundPart(own, ENVIRONMENT_BINDINGS, own),
+  deliverers: entriesFor,
+  derived: entriesFor,
+  exemptions: entriesFor,
+  onCall: entriesFor,
+  clusters: (all, { cluster }) =>
+    listOf(all).filter((one) => cluster === undefined || at(one, 'name') === cluster),
+  // Rules and data are bound by their content, so their paths may differ between machines.
+  policies: (all) => nonEmpty(listOf(all).map((one) => without(one, ['path', 'data']))),
+  // The signers of images and policy bundles decide what rules see. Logs, like signing keys, are checked when a record is verified.
+  trust: (trust, own) => {
+    const keys = listOf(at(trust, 'keys')).filter(
+      (key) => !listOf(at(key, 'uses')).every((use) => SIGNING_USES.includes(use)),
+    );
+    return entriesFor([...keys, ...listOf(at(trust, 'identities'))], own);
+  },
+  waivers: (rule) => nonEmpty(Object.entries(without(rule, ['from'])).sort(([a], [b]) => (a < b ? -1 : 1))),
+  // These are checked when a signature is counted.
+  login: 'free',
+  people: 'free',
+  webhookKeys: 'free',
+  // These say where a server reads and writes, who may look, and what happens outside every environment.
+  ledger: 'free',
+  recordSources: 'free',
+  ui: 'free',
+  unmapped: 'free',
+};
+
+/** How each key of an environment is bound. A test requires a row for each key of the schema. */
+export const ENVIRONMENT_BINDINGS: Readonly<Record<string, Binding>> = {
+  ...Object.fromEntries(
+    `name tier cluster namespaces namespaceSelector namespacesFrom clusterScoped kubernetes apiVersions values packs enforce rules existing
+    failOn against accepted attestations require enforceRecord mutations rollback reinstate startWithin completeWithin approvals requester
+    callers breakGlass onCall implicitDeletes`
+      .split(/\s+/)
+      .map((key) => [key, 'bound']),
+  ),
+  // A grace keeps waiting changes valid, so adding one must not void them.
+  grace: 'free',
+  // These only say how long evidence is kept.
+  keepYears: 'free',
+  legalHold: 'free',
+};
+
+/**
+ * The digest (SHA-256, hex) of the settings of each environment, by its name. `stated` is the Project as its file has it, before paths are
+ * resolved. Comments and the order of keys have no influence.
+ */
+export function settingsDigestsOf(stated: {
+  readonly environments?: readonly Environment[];
+}): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    (stated.environments ?? []).map((own) => [own.name, digestOf(boundPart(stated, PROJECT_BINDINGS, own))]),
+  );
+}
+
+/** The digest of an environment's settings; undefined if the Project has no such environment. */
+export const settingsDigestOf = (
+  { settingsDigests = {} }: { readonly settingsDigests?: Readonly<Record<string, string>> },
+  environment = '',
+): string | undefined =>
+  Object.hasOwn(settingsDigests, environment) ? settingsDigests[environment] : undefined;
+
+/** The digest of the public keys and logins by which a check recognises a person. Groups and the dates of keys are left out. */
+export function credentialsDigest(
+  { people = [], trust }: Pick<PeopleSettings, 'people' | 'trust'>,
+  name: string,
+): string {
+  const { keys = [], identities = [] } = people.find((one) => one.name === name) ?? {};
+  const publicKeys = keys.map((key) =>
+    at(
+      trust?.keys?.find((one) => at(one, 'name') === key),
+      'publicKey',
+    ),
+  );
+  return digestOf([name, publicKeys, identities]);
+}
+
+/** One digest for a list of digests, in their order. */
+export const digestOfAll = (digests: readonly string[]): string =>
+  hash('sha256', digests.map((digest) => `${digest}\n`).join(''));
+
+const digestOf = (value: unknown): string =>
+  hash('sha256', canonicalBytes(Buffer.from(JSON.stringify(value))));
+
+function boundPart(settings: object, bindings: Readonly<Record<string, Binding>>, own: Environment): object {
+  return Object.fromEntries(
+    Object.entries(settings).flatMap(([key, value]) => {
+      const binding = bindings[key] ?? 'bound';
+      return binding === 'free' ? [] : [[key, binding === 'bound' ? value : binding(value, own)]];
+    }),
+  );
+}
+
+/** The entries that apply to an environment, without their lists of environments. An entry without such a list applies to all. */
+function entriesFor(all: unknown, { name }: Environment): readonly unknown[] | undefined {
+  const own = listOf(all).filter((entry) => {
+    const names = at(entry, 'environments');
+    return !Array.isArray(names) || names.includes(name) || names.includes('*');
+  });
+  return nonEmpty(own.map((entry) => without(entry, ['environments'])));
+}
+
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+
+/** An empty list binds the same as a missing one. */
+const nonEmpty = (list: readonly unknown[]): readonly unknown[] | undefined =>
+  list.length === 0 ? undefined : list;
+
+const without = (value: unknown, keys: readonly string[]): object =>
+  Object.fromEntries(Object.entries(isRecord(value) ? value : {}).filter(([key]) => !keys.includes(key)));
