@@ -1,23 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
-// Computes the overview of the web UI for `countersign status`, directly from the ledger and without a server.
+// Computes the overview of the web UI for `countersign status`, directly from the ledger and without a server. The caller can read the
+// ledger itself, so the results have all the details that an administrator sees.
 import { EngineError } from '../engine/error.ts';
-import type { OverviewWithOrganisation } from '../reports/summary/summary.ts';
+import type { History } from '../reports/summary/history.ts';
+import type { EnvironmentState, OverviewWithOrganisation } from '../reports/summary/summary.ts';
 import { openSite } from './open.ts';
-import { openOverviews } from './overview/index.ts';
+import { driftIn, historyOf, openOverviews, truncationOf } from './overview/index.ts';
 import { visibleEnvironments } from './records/index.ts';
-import { narrowed, openUpdates, type Sources } from './site/index.ts';
+import { narrowed, openUpdates, type Scope, type Site, type Sources } from './site/index.ts';
 
-/**
- * The caller can read the ledger itself, so the summary has all the details that an administrator sees.
- * Rejects with {EngineError} ENVIRONMENT_UNKNOWN
- */
-export async function readSummary(
-  sources: Omit<Sources, 'log' | 'updates'>,
+export type LocalSources = Omit<Sources, 'log' | 'updates'>;
+
+/** The state now. Rejects with {EngineError} ENVIRONMENT_UNKNOWN */
+export const readSummary = (
+  sources: LocalSources,
   environment: string | undefined,
-): Promise<OverviewWithOrganisation> {
-  // Nothing is logged, because the summary itself names every failure.
-  const site = await openSite({ ...sources, log: () => undefined, updates: openUpdates() });
+): Promise<OverviewWithOrganisation> =>
+  withSite(sources, environment, (site, scope) =>
+    openOverviews(site).summary({ scope, isAdministrator: true, now: site.host.now() }),
+  );
 
+/** The state at a time in the past. Rejects with {EngineError} ENVIRONMENT_UNKNOWN */
+export const readHistory = (
+  sources: LocalSources,
+  environment: string | undefined,
+  at: Date,
+): Promise<History> =>
+  withSite(sources, environment, (site, scope) => historyOf(site, at, { scope, isAdministrator: true }));
+
+/** The drift of one environment. Rejects with {EngineError} ENVIRONMENT_UNKNOWN */
+export const readDrift = (sources: LocalSources, environment: string): Promise<EnvironmentState['drift']> =>
+  withSite(sources, environment, async (site) =>
+    driftIn(site, environment, { isHurried: false, lost: await truncationOf(site) }),
+  );
+
+async function withSite<T>(
+  sources: LocalSources,
+  environment: string | undefined,
+  read: (site: Site, scope: Scope) => Promise<T>,
+): Promise<T> {
+  // Nothing is logged, because the result itself names every failure.
+  const site = await openSite({ ...sources, log: () => undefined, updates: openUpdates() });
   try {
     await site.records.catchUp();
     const known = visibleEnvironments(site, 'all');
@@ -28,11 +51,7 @@ export async function readSummary(
             ? 'neither a Project nor a record names an environment'
             : `use one of: ${known.join(', ')}`,
       });
-    return await openOverviews(site).summary({
-      scope: narrowed('all', environment),
-      isAdministrator: true,
-      now: site.host.now(),
-    });
+    return await read(site, narrowed('all', environment));
   } finally {
     await site.close();
   }

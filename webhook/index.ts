@@ -8,6 +8,7 @@
 // - delivery/ lets only approved objects into protected environments.
 // - recording/ signs decisions, appends them to the ledger and publishes checkpoints.
 // - api/ serves pipelines: `/v1/check` evaluates a set of objects, and `/v1/applied` reports how far a set has been applied.
+//   warnings.ts adds the server's own trouble to their answers.
 // - audit/ evaluates the running objects in the background.
 // - registration/ manages the ValidatingWebhookConfiguration, the certificate and the shared keys.
 // - http/ holds the limits and the code for request bodies and responses that the endpoints share.
@@ -17,13 +18,15 @@
 //
 // The client of the API server is in kube/. This file exports the parts that commands and the library use.
 // `openWebhook` opens a server, and `policyLoader` loads its policies. `placementOf` finds the environment of a namespace, with the labels
-// and lists from `namespacesIn`. `openAuditListing` and `listedInventory` serve `countersign audit`, and `openAdoption` serves `adopt`.
+// and lists from `namespacesIn`. `openAuditListing`, `listedInventory` and `openCatalogues` serve `countersign audit`, and
+// `openAdoption` serves `adopt`.
 
 export { namespacesIn } from '../kube/namespaces.ts';
 export { listedInventory } from './admission/inventory/index.ts';
 export { placementOf } from './admission/namespaces/placement.ts';
 export { type AuditListing, type ListedPage, openAuditListing } from './audit/listing.ts';
 export { type AdoptedObjects, openAdoption } from './delivery/adoption/running.ts';
+export { openCatalogues } from './delivery/catalogues.ts';
 export { type Diagnosis, examineBypasses, examineCluster } from './doctor/index.ts';
 export { WebhookError } from './error.ts';
 export * from './registration/index.ts';

@@ -7,13 +7,14 @@ import { join } from 'node:path';
 import { whyOf } from '../../base/error.ts';
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
+import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { type Decision, EngineError } from '../../engine/index.ts';
 import { unknownKindWarnings } from '../../engine/policy/inventory.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
-import { findProject } from '../../project/project.ts';
-import { type Args, type Command, needing } from '../args.ts';
+import { findProject, type LoadedProject } from '../../project/project.ts';
+import { type Args, type Command, excluding, needing } from '../args.ts';
 import { type CheckSettings, evaluateCheck, titlesOf } from '../check/evaluate.ts';
 import { recordDecision } from '../check/record.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
@@ -25,6 +26,7 @@ import { environmentOf, refuseOtherCluster } from '../flags/project.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { hostOf, type Io } from '../io.ts';
 import { writeReports } from '../output/report.ts';
+import { DRIFT_TITLES, type DriftAudit, openDriftAudit } from './drift.ts';
 import { type AuditBatch, auditBatches } from './running.ts';
 
 export const audit: Command = {
@@ -35,8 +37,9 @@ export const audit: Command = {
     'Lists the kinds that the webhook evaluates, with your kubeconfig, and changes nothing. Each namespace gets its own Decision.',
     'Objects without a namespace get one too, if the environment is clusterScoped. Waivers and exemptions count as in check.',
     'Approvals do not count, because they cover one set of objects. To audit continuously, use serve --audit-every.',
+    "In a protected environment, drift fails the audit. It is read from the webhook's ledger or web UI, and found by comparing with the record sources.",
     'With --learn it reads the ledger instead of a cluster, and prints a patch that adds deliverers and derived to the Project.',
-    'Exit code: 0 everything is allowed; 1 something is denied; 3 there is nothing to evaluate; 5 the cluster cannot be read.',
+    'Exit code: 0 everything is allowed; 1 something is denied or has drifted; 3 there is nothing to evaluate; 5 the cluster cannot be read.',
   ].join('\n'),
   flags: {
     env: { value: 'NAME', help: 'environment of the Project whose namespaces are audited' },
@@ -86,18 +89,28 @@ export const audit: Command = {
     ...PASSWORD_FLAG,
     state: {
       value: 'DIR',
-      needs: ['record', 'learn'],
       help: 'folder of the ledger (default: the ledger of the Project, or .countersign)',
     },
+    ...excluding('server', POSTGRES_FLAG),
+    server: {
+      value: 'URL',
+      help: 'ask the web UI of countersign serve (--ui-listen) at this address for drift',
+    },
+    ...needing(['server'], {
+      'server-ca': { value: 'FILE', help: 'CA certificates (PEM) that prove the server' },
+      'id-token': {
+        value: 'ENV|FILE',
+        help: 'id token of the job: an environment variable by its name, or a file',
+      },
+    }),
     learn: {
       excludes: [
-        ...'namespaces kubeconfig context cluster without all-roles policy format record'.split(' '),
+        ...'namespaces kubeconfig context cluster without all-roles policy format record server'.split(' '),
         ...Object.keys({ ...LAYOUT_FLAGS, ...FAIL_ON_FLAG }),
       ],
       help: 'propose deliverers and derived from the admissions in the ledger, as a patch of the Project',
     },
     days: { value: 'N', needs: ['learn'], help: 'how many days --learn looks back (default 7)' },
-    ...needing(['learn'], POSTGRES_FLAG),
   },
   run,
 };
@@ -120,13 +133,25 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const key = args.has('record') ? (await import('../sign/key.ts')).keyOnce(keyRequest(args), io) : undefined;
   // `tokens` is empty, because an audit is no CI job and has no id token.
   const setting = { args, failOn: failOnOf(args), key, installation, reader, found, tokens: {} };
+  const drift = await driftAuditOf(args, io, found, environment);
   const decisions: Decision[] = [];
   let highest: ExitCode = 0;
   for await (const running of auditBatches(args, io, { project: found?.project, environment })) {
-    const { decision, exit } = await evaluate(running, environment, { setting, io, format });
+    const { decision, exit } = await evaluate(running, environment, { setting, io, format, drift });
     decisions.push(decision);
     if (exit > highest) highest = exit;
   }
+  const { decision: drifted, isWhole = true } = (await drift?.finish()) ?? {};
+  if (drifted !== undefined) decisions.push(drifted);
+  if (drifted !== undefined && format === 'text') {
+    io.out('drift:\n');
+    writeReports(drifted, [{ format }], io, {
+      version: installation.version,
+      titles: DRIFT_TITLES,
+      layout: layoutOf(args, explainHint),
+    });
+  }
+  if (highest === 0 && (drifted !== undefined || (!isWhole && setting.failOn === 'warn'))) highest = 1;
   if (decisions.length === 0)
     throw new EngineError('INPUT_EMPTY', 'the cluster has no objects to evaluate', {
       hint: 'check the namespaces of the environment, and the context of the kubeconfig',
@@ -135,7 +160,30 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   return highest;
 }
 
+/** Undefined unless the environment is protected. @throws {UsageError} for a source of drift that would have no effect */
+async function driftAuditOf(
+  args: Args,
+  io: Io,
+  found: LoadedProject | undefined,
+  environment: Environment | undefined,
+): Promise<DriftAudit | undefined> {
+  if (found !== undefined && environment !== undefined && isProtected(environment))
+    return openDriftAudit(args, io, found, environment);
+  const idle = (args.has('record') ? ['server'] : ['server', 'state', 'ledger']).find((flag) =>
+    args.has(flag),
+  );
+  if (idle !== undefined)
+    throw new UsageError(
+      `--${idle} has no effect: only an environment that requires a record has drift`,
+      'name a protected environment with --env, or leave the flag out',
+    );
+  if (environment === undefined && found?.project.environments.some(isProtected))
+    hostOf(io).warn('drift was not checked: name a protected environment with --env');
+  return undefined;
+}
+
 interface AuditRun {
+  readonly drift: DriftAudit | undefined;
   readonly setting: Omit<CheckSettings, 'running'>;
   readonly io: Io;
   readonly format: 'text' | 'json';
@@ -145,12 +193,17 @@ interface AuditRun {
 async function evaluate(
   { name, title, sources, inventory }: AuditBatch,
   environment: Environment | undefined,
-  { setting, io, format }: AuditRun,
+  { setting, io, format, drift }: AuditRun,
 ): Promise<{ readonly decision: Decision; readonly exit: ExitCode }> {
   const { args, key, installation, found, failOn } = setting;
   // Objects from a cluster are not rendered, so they have no render warnings and no fields that differ with each rendering (`unstable`).
   const running = { sources, warnings: [], unstable: [] };
-  const { evaluation, prepared } = await evaluateCheck(environment, { ...setting, running, inventory }, io);
+  const { evaluation, prepared, documents } = await evaluateCheck(
+    environment,
+    { ...setting, running, inventory },
+    io,
+  );
+  drift?.add(documents);
   // Rules may read other objects of the cluster (`inventory`). Warns of policies for which it is unknown which kinds they need there.
   const policies = inventory === undefined ? [] : prepared.rules.policies;
   for (const warning of policies.flatMap(({ parts }) => unknownKindWarnings(parts))) hostOf(io).warn(warning);

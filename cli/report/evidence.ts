@@ -8,6 +8,7 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { writeOutputFile } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { readFramework } from '../../reports/controls/framework.ts';
+import { gapLine } from '../../reports/ledger/delivered.ts';
 import { withLedger } from '../../reports/ledger/scan.ts';
 import { packEvidence } from '../../reports/packs/evidence.ts';
 import { packed, sealed } from '../../reports/packs/sealed.ts';
@@ -59,7 +60,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   writeOutputFile(out, packed(await sealed(files, listSigner(project.place, args, io)), out));
   io.out(`${oneLine(out)}: ${plural(records.length, 'record')} for ${plural(evidence.length, 'control')}\n`);
   for (const { decision } of failing) io.err(`no  ${decision.id} does not hold\n`);
-  for (const { text } of gaps) io.err(`warning: coverage gap: ${oneLine(text)}\n`);
+  for (const gap of gaps) io.err(`warning: coverage gap: ${oneLine(gapLine(gap))}\n`);
   return failing.length > 0 ? 1 : 0;
 }
 

@@ -9,6 +9,7 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { writeWhole, writing } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
+import { gapLine } from '../../reports/ledger/delivered.ts';
 import { withLedger } from '../../reports/ledger/scan.ts';
 import type { OutFile } from '../../reports/packs/proofs.ts';
 import { drawSample, type Sample, type SampleRequest } from '../../reports/packs/sample.ts';
@@ -114,7 +115,7 @@ function printResult(
       : reconciled.unrecorded.length + reconciled.incomparable.length + reconciled.unlisted.length;
   io.out(`${oneLine(join(out, 'index.md'))}: ${drawn.length} of ${population.length} changes\n`);
   for (const { decision } of failing) io.err(`no  ${decision.id} does not hold: see its page\n`);
-  for (const { text } of gaps) io.err(`warning: coverage gap: ${oneLine(text)}\n`);
+  for (const gap of gaps) io.err(`warning: coverage gap: ${oneLine(gapLine(gap))}\n`);
   if (differences > 0) io.err(`no  the population and the list differ ${differences} times: see the index\n`);
   return failing.length + differences > 0 ? 1 : 0;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The text output of `countersign status`. All untrusted text passes through `wrap`, which escapes it.
+// The text output of `countersign status`.
 import { durationText, plural } from '../../reports/html/parts/index.ts';
 import type {
   EnvironmentState,
@@ -8,15 +8,12 @@ import type {
   OwnerRow,
 } from '../../reports/summary/summary.ts';
 import { approversText, needsText, renewalsText, rulesText } from '../../reports/summary/words.ts';
-import { BOLD, DIM, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
-import { wrap } from '../output/text/wrap.ts';
+import { DIM, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
+import { type Block, blocksText, type Entry } from './blocks.ts';
+import { driftEntries, gapEntries } from './drift.ts';
 
 const COLOURS = { good: GREEN, waiting: YELLOW, warning: YELLOW, failing: RED, unknown: DIM } as const;
-const [LABEL, MOST_ROWS, MOST_RUNNING] = [11, 5, 12];
-
-/** One row: a label of `LABEL` characters, and text that wraps in the column beside it. */
-type Entry = readonly [label: string, text: string, colour?: number];
-type Block = readonly [heading: string, entries: readonly Entry[]];
+const [MOST_ROWS, MOST_RUNNING] = [5, 12];
 
 export function statusText(summary: OverviewWithOrganisation, paint: Paint): string {
   const { headline, attention, environments, health } = summary;
@@ -36,13 +33,7 @@ export function statusText(summary: OverviewWithOrganisation, paint: Paint): str
       ]),
     ],
   ];
-  const linesOf = ([label, text, colour = DIM]: Entry): readonly string[] =>
-    wrap(text, LABEL + 2, 2).map((line, index) =>
-      index === 0 && label !== '' ? `  ${paint(colour, label.padEnd(LABEL))}${line.slice(LABEL + 2)}` : line,
-    );
-  const blockText = ([heading, entries]: Block): string =>
-    [...wrap(heading, 0).map((line) => paint(BOLD, line)), ...entries.flatMap(linesOf)].join('\n');
-  return `${blocks.map(blockText).join('\n\n')}\n`;
+  return blocksText(blocks, paint);
 }
 
 /** Commands to get started with. Empty once there are decisions, or if the overview is incomplete. */
@@ -77,7 +68,9 @@ function environmentEntries(
   // An empty list is reported as "nothing" only if the overview is complete.
   const none = (text: string): string => (changes === undefined || incomplete.length > 0 ? 'unknown' : text);
   const { lastApproved: last, running = [], waiting = [], blocked = [], unapplied = [] } = changes ?? {};
-  const names = running.slice(0, MOST_RUNNING).map(({ name }) => name);
+  const names = running
+    .slice(0, MOST_RUNNING)
+    .map(({ name, stage }) => (stage === 'admitted' ? `${name} (admitted, not confirmed)` : name));
   const more = running.length > names.length ? ` and ${running.length - names.length} more` : '';
   const waits = someOf(waiting, (change) => [
     'waits',
@@ -96,7 +89,10 @@ function environmentEntries(
     ...someOf(unapplied, ({ name, note }) => ['released', `${name}: ${note}`, YELLOW]),
     ['runs', `${names.join(', ')}${more}` || none('no checked change is known to run')],
     ['denied', denied === 0 ? none('nothing in 7 days') : `${denied} in 7 days`],
-    ...(drift === undefined ? [] : [['cluster', drift.text] as const]),
+    ...(drift?.clusters === undefined
+      ? []
+      : [...driftEntries(drift, drift.clusters), ...gapEntries(drift.gaps ?? [])]),
+    ...(drift === undefined || drift.clusters !== undefined ? [] : [['cluster', drift.text] as const]),
   ];
 }
 

@@ -15,7 +15,8 @@ import { checksText, parseAtFlag, trustFromFileOrProject } from './record.ts';
 
 export const verifyDelivery: Command = {
   name: 'verify delivery',
-  summary: 'Verifies offline what a webhook stated about an applied set, a delivery event or a coverage gap.',
+  summary:
+    'Verifies offline what a webhook stated about an applied set, a delivery event, drift or a coverage gap.',
   positionals: 'STATEMENT',
   details:
     'countersign records prove INDEX prints such a statement with its proof.\nExit code: 0 the statement holds, whatever it reports; 1 it does not hold; 3 and above are errors.',

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the statements that the webhook writes to the ledger besides its decisions: how completely a set was applied, when sets came into
-// force or ended (delivery events), and periods without checks (coverage gaps). Searches and lists get them unverified, so any shape is
-// accepted.
+// force or ended (delivery events), drift, comparisons, and periods without checks (coverage gaps). Searches and lists get them unverified,
+// so any shape is accepted.
 import { at, listAt, textAt } from '../../base/json/fields.ts';
 
 export const DELIVERY_TYPES = {
@@ -31,6 +31,6 @@ export const environmentsIn = (statement: unknown): readonly string[] =>
     (one) => textAt(one) ?? [],
   );
 
-/** The name of the cluster of an `applied/v1` or a `delivery-event/v1`, or else its uid. */
+/** The name of the cluster of a statement other than a coverage gap, or else its uid. */
 export const clusterIn = (statement: unknown): string | undefined =>
   textAt(statement, 'predicate', 'cluster', 'name') ?? textAt(statement, 'predicate', 'cluster', 'uid');

@@ -4,6 +4,7 @@
 import type { RecordTerms, SearchTerm } from '../../attest/index.ts';
 import { at, listAt } from '../../base/json/fields.ts';
 import { tryParseJsonBytes } from '../../base/json/parse.ts';
+import { statedDrift } from '../delivery/drift/stated.ts';
 import { environmentsIn, isAboutDelivery, setsIn } from './delivery.ts';
 import { LARGE_PREDICATE_TYPE } from './listing.ts';
 import { describeDeliveryStatement } from './outcome.ts';
@@ -83,7 +84,7 @@ function failedRules(predicate: unknown): readonly string[] {
  * - `revokes`: the digest of the statement that the record revokes
  * - `approval`: the digest of the record that approves an admission or an applied set
  * - `set`: each set that an `applied/v1` or a `delivery-event/v1` is about
- * - `retained`: `always` for these two and for coverage gaps. Retention never removes them
+ * - `retained`: `always` for these two, and for drift, comparisons and coverage gaps. Retention never removes them
  */
 export function termsOf(payload: Uint8Array): RecordTerms {
   const statement = tryParseJsonBytes(payload);
@@ -147,6 +148,12 @@ const rulesIn = (predicate: unknown): readonly unknown[] =>
     at(finding, 'rule'),
   );
 
+/** The ids of the objects whose drift begins or ends with a statement. */
+function driftedIn(statement: unknown): readonly string[] {
+  const { began = [], ended = [] } = statedDrift(statement) ?? {};
+  return [...began, ...ended].map(({ id }) => id);
+}
+
 function artefactsIn(statement: unknown): readonly unknown[] {
   const predicate = at(statement, 'predicate');
   const subjects = listAt(statement, 'subject');
@@ -156,6 +163,7 @@ function artefactsIn(statement: unknown): readonly unknown[] {
     ...[...subjects, ...objects, ...images].map((one) => at(one, 'digest', 'sha256')),
     ...objects.map((object) => at(object, 'id')),
     ...listAt(predicate, 'set', 'deletes'),
+    ...driftedIn(statement),
     ...images.map((image) => at(image, 'ref')),
   ];
 }

@@ -7,7 +7,7 @@ import { EngineError, type Problem } from '../../engine/error.ts';
 import { isLarge } from '../../engine/record/listing.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
 import type { EnvironmentAssessment } from '../html/controls/assessment.ts';
-import { gapsWithin, type ShownGap } from '../ledger/delivered.ts';
+import { gapLine, gapsWithin, type ShownGap } from '../ledger/delivered.ts';
 import { type DecisionRecord, recordedOf } from '../ledger/recorded.ts';
 import { type LedgerView, withLedger } from '../ledger/scan.ts';
 import { type FindRulesOptions, findRules } from '../rules/known.ts';
@@ -119,8 +119,11 @@ export async function assessLedger(
     const further = assessing.onRecord?.(record, counted);
     countRecord(further === undefined ? [counter] : [counter, further], mapped, counted);
   });
-  // With no sets requested, this returns only the webhook's statements about coverage gaps.
-  const stated = await ledger.delivered(survey.deliveries, new Set());
+  // With no sets requested, this returns only the webhook's statements about coverage gaps and their results.
+  const stated = await ledger.delivered(
+    survey.deliveries.filter(({ isDrift }) => !isDrift),
+    new Set(),
+  );
   const gaps = gapsWithin(stated, span, given).filter(({ environments }) => environments.some(isAsked));
   const frameworks = mapped.map((one) => ({
     ...one,
@@ -142,7 +145,7 @@ export function environmentOf(
 ): Omit<EnvironmentAssessment, 'project'> {
   const coverageGaps = gaps
     .filter(({ environments }) => environments.some((name) => name === environment))
-    .map(({ text }) => text);
+    .map((gap) => gapLine(gap, environment));
   return {
     environment,
     decisions: counter.decisions,

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Verifies and selects two kinds of statements that the webhook writes to the ledger, for reports. `applied/v1` says whether an approved
-// set of objects reached the cluster. `coverage-gap/v1` names a time in which changes could bypass the webhook.
+// Verifies and selects statements that the webhook writes to the ledger, for reports. `applied/v1` says whether an approved set of objects
+// reached the cluster. `coverage-gap/v1` names a time in which changes could bypass the webhook, and `comparison/v1` what differed
+// afterwards.
 import type { SigstoreBundle } from '../../attest/index.ts';
 import { at, textAt } from '../../base/json/fields.ts';
+import { comparisonAfter, type GapResult, gapResultOf } from '../../engine/delivery/drift/after_gap.ts';
+import { statedComparison } from '../../engine/delivery/drift/stated.ts';
 import { clusterIn, DELIVERY_TYPES, environmentsIn, setsIn } from '../../engine/record/delivery.ts';
 import { joinGaps, readCoverageGap } from '../../engine/record/gap.ts';
 import { describeDeliveryStatement } from '../../engine/record/outcome.ts';
@@ -10,13 +13,16 @@ import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { proveDelivery } from '../../engine/record/prove_delivery.ts';
 import { endedOf, type TrustAtTime } from './ended.ts';
 
-/** An `applied/v1` or a `coverage-gap/v1` of a ledger. Its signature has not been verified. */
+/** A statement of the webhook in a ledger. Its signature has not been verified. */
 export interface DeliveryLedgerEntry {
   readonly index: number;
   /** The parsed statement. */
   readonly statement: unknown;
   readonly bundle: SigstoreBundle;
 }
+
+/** The remark on a statement that is invalid. */
+export const UNVERIFIED = ' (this statement could not be verified)';
 
 /** A statement is verified as of this long after its stated time, because the ledger may have been created only when it was signed. */
 const SIGNED_WITHIN_MS = 60_000;
@@ -66,7 +72,19 @@ export const appliedText = (one: Pick<DeliveryLedgerEntry, 'statement' | 'index'
 export interface ShownGap {
   readonly text: string;
   readonly environments: readonly string[];
+  /** For each environment: what the server found when it compared everything after the gap. */
+  readonly results: readonly ({ readonly environment: string } & GapResult)[];
+  /** The statements about the gap, and then those comparisons. */
   readonly statements: readonly DeliveryLedgerEntry[];
+}
+
+/** One line about a gap with its result, in one environment or else in all. */
+export function gapLine({ text, results }: ShownGap, environment?: string): string {
+  const own = results.filter((one) => (environment ?? one.environment) === one.environment);
+  const parts = own.map(
+    (one) => `afterwards${own.length === 1 ? '' : ` in ${one.environment}`}: ${one.text}`,
+  );
+  return [text, ...parts].join('; ');
 }
 
 /**
@@ -87,15 +105,29 @@ export function gapsWithin(
       ? []
       : [{ gap, sources: [one], holds: deliveryFault(one, believed) === undefined }];
   });
+  const comparisons = all.flatMap((entry) => {
+    const comparison = statedComparison(entry.statement);
+    const isNeeded = comparison !== undefined && stated.some(({ gap }) => gap.from <= comparison.time);
+    return isNeeded && deliveryFault(entry, believed) === undefined ? [{ ...comparison, entry }] : [];
+  });
   const joined = joinGaps(stated.filter(({ holds }) => holds)).map((one) => ({ ...one, holds: true }));
   return [...joined, ...stated.filter(({ holds }) => !holds)]
     .filter(
       ({ gap }) =>
         Date.parse(gap.from) < to.getTime() && (gap.to === undefined || Date.parse(gap.to) >= from.getTime()),
     )
-    .map(({ gap, sources, holds }) => ({
-      text: `${describeDeliveryStatement({ predicateType: DELIVERY_TYPES['coverage-gap'], predicate: gap })}${holds ? '' : ' (this statement could not be verified)'}`,
-      environments: gap.environments,
-      statements: sources,
-    }));
+    .map(({ gap, sources, holds }) => {
+      const after = gap.environments.map((name) =>
+        holds ? comparisonAfter(gap, name, comparisons) : undefined,
+      );
+      return {
+        text: `${describeDeliveryStatement({ predicateType: DELIVERY_TYPES['coverage-gap'], predicate: gap })}${holds ? '' : UNVERIFIED}`,
+        environments: gap.environments,
+        results: gap.environments.map((environment, index) => ({
+          environment,
+          ...gapResultOf(gap, after[index]),
+        })),
+        statements: [...sources, ...after.flatMap((one) => one?.entry ?? [])],
+      };
+    });
 }

@@ -11,7 +11,7 @@ import {
 } from '../../attest/index.ts';
 import { at } from '../../base/json/fields.ts';
 import { tryParseJsonBytes } from '../../base/json/parse.ts';
-import { DELIVERY_TYPES, setsIn } from '../../engine/record/delivery.ts';
+import { DELIVERY_TYPES, isAboutDelivery, setsIn } from '../../engine/record/delivery.ts';
 import type { FindList } from '../../engine/record/listing.ts';
 import { type DecisionPredicate, isDecisionType, readDecision } from '../../engine/record/predicate.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
@@ -32,12 +32,13 @@ export interface DecisionInLedger {
 }
 
 /**
- * A webhook statement that a scan has passed. `applied/v1` says whether `sets` reached the cluster. A coverage gap is a time in which
- * changes could bypass the webhook, and has no sets.
+ * A webhook statement that a scan has passed. `applied/v1` says whether `sets` reached the cluster. Coverage gaps, comparisons and drift
+ * have no sets.
  */
 export interface DeliveryEntry {
   readonly entry: number;
   readonly sets: readonly string[];
+  readonly isDrift: boolean;
 }
 
 /** Receives the number of entries that have been read. */
@@ -60,7 +61,7 @@ export interface LedgerView {
   /** The row of an entry that a scan has visited. */
   row(entry: number): Promise<LedgerRow>;
   bundle(row: LedgerRow): Promise<SigstoreBundle>;
-  /** All coverage gaps among these entries, and the `applied/v1` statements about these sets. */
+  /** All coverage gaps, comparisons and drift among these entries, and the `applied/v1` statements about these sets. */
   delivered(
     entries: readonly DeliveryEntry[],
     sets: ReadonlySet<string>,
@@ -126,8 +127,8 @@ async function scan(
   for await (const row of rows) {
     const statement = tryParseJsonBytes(row.payload);
     const type = at(statement, 'predicateType');
-    if (type === DELIVERY_TYPES.applied || type === DELIVERY_TYPES['coverage-gap'])
-      others.push({ entry: row.number, sets: setsIn(statement) });
+    if (isAboutDelivery(type) && type !== DELIVERY_TYPES['delivery-event'])
+      others.push({ entry: row.number, sets: setsIn(statement), isDrift: type === DELIVERY_TYPES.drift });
     const decision = isDecisionType(type) ? readDecision(row.payload) : undefined;
     const time = Date.parse(decision?.time ?? '');
     if (decision !== undefined && time >= from.getTime() && time < to.getTime())
@@ -136,7 +137,7 @@ async function scan(
   return others;
 }
 
-/** Loads the statements whose sets are all `wanted`. A coverage gap names no set, so it is always loaded. */
+/** Loads the statements whose sets are all `wanted`. A statement that names no set is always loaded. */
 async function deliveredAmong(
   ledger: LedgerView,
   entries: readonly DeliveryEntry[],

@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// Adds the webhook's signed statements to samples and evidence packs: whether approved objects were applied, and coverage gaps, which are
-// times when changes could bypass the webhook.
+// Adds the webhook's signed statements to samples and evidence packs: whether approved objects were applied, drift, and coverage gaps,
+// which are times when changes could bypass the webhook.
 
 import type { SigstoreBundle } from '../../attest/index.ts';
 import { markdownCode as code } from '../../base/escape/markdown.ts';
 import { at, textAt } from '../../base/json/fields.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
 import { parseStrict, withoutMark } from '../../base/json/strict.ts';
-import { appliedText, type DeliveryLedgerEntry, deliveryFault, type ShownGap } from '../ledger/delivered.ts';
+import {
+  appliedText,
+  type DeliveryLedgerEntry,
+  deliveryFault,
+  gapLine,
+  type ShownGap,
+  UNVERIFIED,
+} from '../ledger/delivered.ts';
+import type { ShownDrift } from '../ledger/drifted.ts';
 import type { TrustAtTime } from '../ledger/ended.ts';
 import type { OutFile } from './proofs.ts';
 
@@ -31,7 +39,7 @@ export function deliveryFileFault(bytes: Uint8Array, believed: TrustAtTime): str
 
 /** One line about an `applied/v1` statement, with a remark if it fails verification. */
 export const provedText = (one: DeliveryLedgerEntry, believed: TrustAtTime): string =>
-  `${appliedText(one)}${deliveryFault(one, believed) === undefined ? '' : ' (this statement could not be verified)'}`;
+  `${appliedText(one)}${deliveryFault(one, believed) === undefined ? '' : UNVERIFIED}`;
 
 /** The Markdown section about gaps. Empty if there are none. */
 export const gapLines = (gaps: readonly ShownGap[]): readonly string[] =>
@@ -44,7 +52,23 @@ export const gapLines = (gaps: readonly ShownGap[]): readonly string[] =>
         'In these times, changes could reach a protected environment without a decision or without a record.',
         '',
         ...gaps.map(
-          ({ text, environments, statements }) =>
-            `- ${environments.map(code).join(', ')}: ${code(text)}; see ${statements.map(deliveryPath).join(', ')}`,
+          (gap) =>
+            `- ${gap.environments.map(code).join(', ')}: ${code(gapLine(gap))}; see ${gap.statements.map(deliveryPath).join(', ')}`,
+        ),
+      ];
+
+/** The Markdown section about drift. Empty if the server has stated none, which does not prove that there was none. */
+export const driftLines = (drift: readonly ShownDrift[]): readonly string[] =>
+  drift.length === 0
+    ? []
+    : [
+        '',
+        '## Drift',
+        '',
+        'These objects differed from the approved sets in force.',
+        '',
+        ...drift.map(
+          ({ environment, text, statements }) =>
+            `- ${code(environment)}: ${code(text)}; see ${statements.map(deliveryPath).join(', ')}`,
         ),
       ];

@@ -19,13 +19,14 @@ import { type ControlEvidence, evidenceFor, listed } from '../controls/listed.ts
 import type { EnvironmentAssessment } from '../html/controls/assessment.ts';
 import { type PackedDecision, packPage } from '../html/controls/pack.ts';
 import { appliedOf, type DeliveryLedgerEntry, type ShownGap } from '../ledger/delivered.ts';
+import { driftWithin, type ShownDrift } from '../ledger/drifted.ts';
 import type { DecisionRecord, Span } from '../ledger/recorded.ts';
 import { revocationsIn } from '../ledger/revocations.ts';
 import type { LedgerView } from '../ledger/scan.ts';
 import type { ReportTrust } from '../ledger/trust.ts';
 import { flagsOf } from '../ledger/verify.ts';
 import { unsignedLines, waivedLine } from '../rules/waived.ts';
-import { deliveryFiles, deliveryPath, gapLines, provedText } from './delivery.ts';
+import { deliveryFiles, deliveryPath, driftLines, gapLines, provedText } from './delivery.ts';
 import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
 
 /** A pack with all its files except SHA256SUMS and its signature. */
@@ -36,7 +37,7 @@ export interface EvidencePack extends Pack {
 
 /**
  * Assesses the ledger against a framework, keeping every record in memory, and builds the pack's files from the result. `evidence` lists
- * the decisions for each rule of each control. `stated` are the webhook's statements about applied sets and coverage gaps.
+ * the decisions for each rule of each control. `stated` are the webhook's statements about applied sets, coverage gaps and drift.
  * Rejects as `assessLedger` does
  * @param options `isSigned` says whether the list of files will be signed
  */
@@ -69,8 +70,14 @@ export async function packEvidence(
   const assessment = { framework, from: span.from.toISOString(), to: span.to.toISOString(), environments };
   const example = { decision: first.decision, key: keyFileOf(first, given) };
   const applied = new Map(records.map((record) => [record, appliedOf(record.decision, delivered)]));
-  const stated = [...[...applied.values()].flat(), ...gaps.flatMap(({ statements }) => statements)];
-  const pack = { framework, span, evidence, environments, records, failing, applied, gaps, given };
+  const drift = driftWithin(delivered, span, given).filter(({ environment }) =>
+    question.isAsked(environment),
+  );
+  const stated = [
+    ...[...applied.values()].flat(),
+    ...[...gaps, ...drift].flatMap(({ statements }) => statements),
+  ];
+  const pack = { framework, span, evidence, environments, records, failing, applied, gaps, drift, given };
   const page = packPage({ assessment, decisions: statesOf(pack), isSigned, example });
   const files = [
     { path: 'index.html', text: page },
@@ -108,6 +115,7 @@ interface Pack {
   /** For each decision, each cluster's latest statement on whether its objects were applied. */
   readonly applied: ReadonlyMap<DecisionRecord, readonly DeliveryLedgerEntry[]>;
   readonly gaps: readonly ShownGap[];
+  readonly drift: readonly ShownDrift[];
   readonly given: ReportTrust;
 }
 
@@ -129,14 +137,16 @@ function indexText({
   failing,
   applied,
   gaps,
+  drift,
   given,
 }: Pack): string {
   const statuses = [...applied].flatMap(([{ decision }, some]) =>
     some.map((one) => ({ decision: decision.id, status: provedText(one, given), file: deliveryPath(one) })),
   );
-  const coverageGaps = gaps.map(({ text, environments: names, statements }) => ({
+  const coverageGaps = gaps.map(({ text, environments: names, results, statements }) => ({
     environments: names,
     gap: text,
+    results,
     files: statements.map(deliveryPath),
   }));
   const index = {
@@ -150,6 +160,13 @@ function indexText({
     failing: failing.map(({ decision }) => decision.id),
     ...(statuses.length > 0 && { applied: statuses }),
     ...(coverageGaps.length > 0 && { coverageGaps }),
+    ...(drift.length > 0 && {
+      drift: drift.map(({ environment, text, statements }) => ({
+        environment,
+        drift: text,
+        files: statements.map(deliveryPath),
+      })),
+    }),
   };
   return `${jsonText(index, 2)}\n`;
 }
@@ -163,6 +180,7 @@ function reportText({
   records,
   failing,
   gaps,
+  drift,
   given,
 }: Pack): string {
   const revocations = revocationsIn(records, given);
@@ -179,6 +197,7 @@ function reportText({
     ...unsignedLines(records),
     ...failing.map(({ decision }) => `\n**The record of ${decision.id} does not hold.**`),
     ...gapLines(gaps),
+    ...driftLines(drift),
     ...evidence.flatMap(({ id, title, rules }) => [
       '',
       `## ${markdownText(id)}: ${markdownText(title)}`,

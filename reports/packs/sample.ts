@@ -7,13 +7,14 @@ import { markdownCode as code, markdownTable } from '../../base/escape/markdown.
 import { EngineError } from '../../engine/index.ts';
 import { readDecision } from '../../engine/record/predicate.ts';
 import { appliedOf, gapsWithin, type ShownGap } from '../ledger/delivered.ts';
+import { driftWithin, type ShownDrift } from '../ledger/drifted.ts';
 import { type DecisionRecord, recordedOf, type Span } from '../ledger/recorded.ts';
 import { revocationsIn } from '../ledger/revocations.ts';
 import type { LedgerView } from '../ledger/scan.ts';
 import type { ReportTrust } from '../ledger/trust.ts';
 import { checksOf, flagsOf } from '../ledger/verify.ts';
 import { unsignedLines, waivedLine } from '../rules/waived.ts';
-import { deliveryFiles, gapLines, provedText } from './delivery.ts';
+import { deliveryFiles, driftLines, gapLines, provedText } from './delivery.ts';
 import { admissionsAfter, sampledChangePage } from './page.ts';
 import {
   draw,
@@ -105,6 +106,9 @@ export async function drawSample(
   const gaps = gapsWithin(delivered, asked.span, given).filter(({ environments }) =>
     environments.some(asked.isAsked),
   );
+  const drift = driftWithin(delivered, asked.span, given).filter(({ environment }) =>
+    asked.isAsked(environment),
+  );
   const drawn = followed.map((one) => ({
     ...one,
     checks: checksOf(one.record, given),
@@ -131,10 +135,11 @@ export async function drawSample(
     failing,
     reconciled,
     gaps,
+    drift,
   };
   const stated = [
     ...drawn.flatMap(({ applied }) => applied),
-    ...gaps.flatMap(({ statements }) => statements),
+    ...[...gaps, ...drift].flatMap(({ statements }) => statements),
   ];
   const whole = [
     { path: 'index.md', text: indexPage(summary) },
@@ -157,9 +162,10 @@ interface Summary {
   readonly failing: readonly DecisionRecord[];
   readonly reconciled: Reconciliation | undefined;
   readonly gaps: readonly ShownGap[];
+  readonly drift: readonly ShownDrift[];
 }
 
-function indexPage({ asked, within, population, drawn, failing, reconciled, gaps }: Summary): string {
+function indexPage({ asked, within, population, drawn, failing, reconciled, gaps, drift }: Summary): string {
   const { pattern, span, seed, count } = asked;
   const bad = new Set(failing);
   return `${[
@@ -180,6 +186,7 @@ function indexPage({ asked, within, population, drawn, failing, reconciled, gaps
       }),
     ),
     ...gapLines(gaps),
+    ...driftLines(drift),
     '',
     '## The population and the list of changes',
     '',

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Validates the summary that `countersign status` receives from a server. Unknown fields are accepted, because the server may be newer.
+// Validates the summary and the history that `countersign status` receives from a server. Unknown fields are accepted, because the server may be newer.
 import { at, isRecord } from '../../base/json/fields.ts';
+import type { History } from './history.ts';
 import type { OverviewWithOrganisation } from './summary.ts';
 
 type Shape = (value: unknown) => boolean;
@@ -87,6 +88,26 @@ const owners = list(
   }),
 );
 
+const compared = oneOf('same', 'differs', 'unknown');
+const cluster = object({ name: optional(text), uid: optional(text) });
+const drifted = object({
+  ...{ id: text, kind: oneOf('changed', 'missing', 'unapproved'), since: time, paths: texts },
+  ...{ manager: optional(text), set: optional(text), by: optional(object({ user: text, under: text })) },
+});
+const clusterDrift = object({
+  ...{
+    cluster,
+    state: compared,
+    text,
+    unknown: optional(text),
+    comparedAt: optional(time),
+    count,
+    objects: list(drifted),
+  },
+  unreadable: list(object({ group: text, resource: text, namespace: optional(text), why: text })),
+});
+const gaps = list(object({ from: time, to: optional(time), text, result: compared, afterwards: text }));
+
 const summary = object({
   time,
   headline: text,
@@ -98,7 +119,9 @@ const summary = object({
       name: text,
       denied: count,
       changes: optional(changes),
-      drift: optional(object({ state: oneOf('same', 'differs', 'unknown'), text })),
+      drift: optional(
+        object({ state: compared, text, clusters: optional(list(clusterDrift)), gaps: optional(gaps) }),
+      ),
     }),
   ),
   trend: object({
@@ -114,6 +137,43 @@ const summary = object({
     rules: list(object({ id: text, denied: count, waived: count, projects: count })),
   }),
 });
+
+const setInForce = object({
+  ...{ set: text, since: time, how: oneOf('applied', 'rolled-back', 'adopted', 'reinstated') },
+  status: oneOf('started', 'admitted', 'partial', 'extra', 'complete', 'ready'),
+  ...{
+    completeAt: optional(time),
+    readyAt: optional(time),
+    application: optional(text),
+    revision: optional(text),
+  },
+  ...{ images: optional(texts), objects: optional(count) },
+  records: list(
+    object({
+      digest: text,
+      id: optional(text),
+      time: optional(time),
+      revoked: optional(text),
+      approvers: optional(list(object({ person: text, role: text }))),
+    }),
+  ),
+});
+
+const history = object({
+  at: time,
+  incomplete: texts,
+  environments: list(
+    object({
+      name: text,
+      unknown: optional(text),
+      clusters: list(object({ cluster, sets: list(setInForce), drift: clusterDrift })),
+      gaps,
+    }),
+  ),
+});
+
+/** Whether a parsed response has the fields and types of history.ts. */
+export const isHistory = (value: unknown): value is History => history(value);
 
 /** Whether a parsed response has the summary's fields and types. The validators above mirror the interfaces in summary.ts. */
 export const isSummary = (value: unknown): value is OverviewWithOrganisation => summary(value);

@@ -2,6 +2,8 @@
 // The state of all environments as one plain value. The overview page, `/v1/reports/summary` and `countersign status` all show it.
 // ui/overview/openapi.yaml describes each field. Times are RFC 3339, and days are dates in UTC.
 
+import type { ClusterDrift, DriftState, GapState } from './drift.ts';
+
 /** One thing that somebody should look at. */
 export interface Attention {
   readonly state: 'failing' | 'unknown' | 'warning' | 'waiting';
@@ -54,14 +56,20 @@ export interface EnvironmentChanges {
   readonly unapplied?: readonly StalledChange[];
 }
 
+/** The drift of a protected environment in each cluster, and its coverage gaps of the last seven days. */
+export interface SignedDrift extends DriftState {
+  readonly clusters: readonly ClusterDrift[];
+  readonly gaps: readonly GapState[];
+}
+
 export interface EnvironmentState {
   readonly name: string;
   /** Denials in the last seven days. */
   readonly denied: number;
   /** Absent if the changes could not be read. */
   readonly changes?: EnvironmentChanges;
-  /** Whether the cluster runs the approved objects. Absent if no cluster is configured. */
-  readonly drift?: { readonly state: 'same' | 'differs' | 'unknown'; readonly text: string };
+  /** Whether the cluster runs the approved objects. Only a protected environment has the lists. Others lack the field without a cluster. */
+  readonly drift?: DriftState & Partial<SignedDrift>;
 }
 
 /** The decisions of one day or week. `from` and `to` are both included. */

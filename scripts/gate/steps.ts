@@ -106,6 +106,7 @@ export const SUITES: readonly Suite[] = [
         'project/released',
         'webhook/delivery/sources',
       ],
+      ...['cli/audit', 'cli/status'],
       ...['cli/adopt', 'cli/publish', 'cli/wait', 'docs/guides/delivery.md', 'docs/guides/delivery-tools.md'],
     ],
     minutes: 6,

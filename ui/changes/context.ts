@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The input from which the web UI computes the changes of one environment, and the limits for trusting the index of the ledger.
 import type { AnySignedStatement } from '../../engine/approvals/index.ts';
-import type { ClusterTimeline, RecordIndex, Site } from '../site/index.ts';
+import type { ClusterTimeline } from '../../reports/summary/drift.ts';
+import type { RecordIndex, Site } from '../site/index.ts';
 import type { CheckRecord, CheckRef } from './checks.ts';
 import type { TrustedRecordKeys } from './keys.ts';
 import type { PublishedBundles } from './published.ts';
@@ -21,6 +22,8 @@ export interface ChangeContext {
   readonly signed: readonly AnySignedStatement[];
   /** The most recently active cluster comes first. */
   readonly timelines: readonly ClusterTimeline[];
+  /** The same, but also without a Project, which alone says whether an environment is protected. Drift is read from these. */
+  readonly watched: readonly ClusterTimeline[];
   /** Milliseconds of Unix time. */
   readonly now: number;
   check(ref: CheckRef): Promise<CheckRecord | undefined>;

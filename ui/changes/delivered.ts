@@ -4,9 +4,11 @@
 import type { EventOf } from '../../engine/delivery/timeline/events.ts';
 import { endOfSet, isInForce, type Timeline } from '../../engine/delivery/timeline/timeline.ts';
 import { plural } from '../../reports/html/report/words.ts';
-import type { ChangeStep, ClusterTimeline } from '../site/index.ts';
+import type { ClusterTimeline } from '../../reports/summary/drift.ts';
+import type { ChangeStep } from '../site/index.ts';
 import type { ChangeContext } from './context.ts';
 import { listedNames } from './names.ts';
+import { reportOf, type TimelineReport } from './reports.ts';
 import type { StageResult } from './stage_result.ts';
 import { eventsAt } from './timelines.ts';
 
@@ -17,32 +19,31 @@ const APPLIED: Readonly<Record<EventOf<'started'>['how'], string>> = {
   reinstated: 'reinstated',
 };
 
-/**
- * The webhook's latest report on how much of a set was applied, unless the set has started again since. Its summary is the status
- * (`complete`, `partial` or `extra`), the number of missing objects, and the number of left-over objects.
- */
-function reportOf({ started, reported }: Timeline, set: string) {
-  const report = reported.get(set);
-  if (report === undefined || report.time < (started.get(set)?.time ?? '')) return undefined;
-  const [status, missing, extra] = report.summary.split(' ');
-  return { time: report.time, status, missing: Number(missing), extra: Number(extra) };
-}
-
 function appliedSteps(timeline: Timeline, set: string): readonly ChangeStep[] {
   const [start, report] = [timeline.started.get(set), reportOf(timeline, set)];
   if (start === undefined) return [];
   if (report === undefined) return [{ step: 'applied', time: start.time, text: 'started' }];
-  const text = report.status === 'partial' ? 'partly applied' : APPLIED[start.how];
-  return [{ step: 'applied', time: report.time, text }];
+  const { status, time, completeAt, readyAt } = report;
+  if (status === 'partial') return [{ step: 'applied', time, text: 'partly applied' }];
+  if (status === 'admitted') return [{ step: 'applied', time, text: 'admitted, not confirmed' }];
+  const isUnconfirmed = status === 'complete' && completeAt === undefined;
+  return [
+    {
+      step: 'applied',
+      time: completeAt ?? time,
+      text: `${APPLIED[start.how]}${isUnconfirmed ? ', not confirmed' : ''}`,
+    },
+    ...(readyAt === undefined ? [] : [{ step: 'ready', time: readyAt, text: 'ready' } as const]),
+  ];
 }
 
-/** The stage of a set that is in force in one cluster: `applying` until the webhook reports that it has admitted every object. */
+/** The stage of a set that is in force in one cluster: `applying` until the webhook reports that every object has arrived. */
 function inForce(timeline: Timeline, set: string): StageResult {
   const [report, steps] = [reportOf(timeline, set), appliedSteps(timeline, set)];
   if (report === undefined)
     return { stage: 'applying', note: 'The webhook has admitted its first objects.', steps };
   if (report.status === 'partial') {
-    const note = `It is partly applied: ${plural(report.missing, 'object')} never reached the webhook as approved.`;
+    const note = `It is partly applied: ${plural(report.missing, 'object')} did not arrive as approved.`;
     return {
       stage: 'applying',
       note,
@@ -50,15 +51,29 @@ function inForce(timeline: Timeline, set: string): StageResult {
       steps,
     };
   }
+  if (report.status === 'admitted')
+    return {
+      stage: 'admitted',
+      note: 'The webhook has admitted all its objects, but nothing confirms that the cluster has stored them.',
+      remedy: 'start countersign serve with --in-cluster or --kubeconfig, so that it can read objects back',
+      steps,
+    };
   if (report.status === 'extra') {
-    const note = `The webhook has admitted all its objects, but ${plural(report.extra, 'object')} should be gone.`;
+    const note = `All its objects have arrived, but ${plural(report.extra, 'object')} should be gone.`;
     return { stage: 'applied', note, remedy: 'delete the objects that are left over', steps };
   }
-  const isAdopted = timeline.started.get(set)?.how === 'adopted';
-  const note = isAdopted
-    ? 'It was adopted as it ran.'
-    : 'The webhook has admitted all its objects as approved.';
-  return { stage: 'applied', note, steps };
+  return {
+    stage: 'applied',
+    note: completeNote(report, timeline.started.get(set)?.how === 'adopted'),
+    steps,
+  };
+}
+
+function completeNote({ completeAt, readyAt }: TimelineReport, isAdopted: boolean): string {
+  if (completeAt === undefined)
+    return `${isAdopted ? 'It was adopted as it ran' : 'The webhook has admitted all its objects as approved'}. An earlier release said so, and read nothing back.`;
+  const ready = readyAt === undefined ? 'Its workloads are not ready yet.' : 'It became ready.';
+  return `It is complete: the server has read its objects back from the cluster, as approved. ${ready}`;
 }
 
 /** The stage of a set that the set `by` has replaced. It is a rollback if `by` started as one, or was approved before this set. */
@@ -85,7 +100,10 @@ export async function stageFromTimelines(
   const { timelines } = context;
   const live = timelines.filter(({ timeline }) => isInForce(timeline, set));
   const results = live.map(({ timeline }) => inForce(timeline, set));
-  const result = results.find(({ stage }) => stage === 'applying') ?? results[0];
+  const result =
+    results.find(({ stage }) => stage === 'applying') ??
+    results.find(({ stage }) => stage === 'admitted') ??
+    results[0];
   const others = timelines.filter((one) => !live.includes(one));
   if (result !== undefined && others.length > 0)
     return {

@@ -33,8 +33,9 @@ export function followKeys(sources: Sources): () => Promise<TrustedRecordKeys> {
   };
 }
 
-async function ownKeys({ server, place }: Sources): Promise<readonly Uint8Array[]> {
+async function ownKeys({ server, place, webhookKeys }: Sources): Promise<readonly Uint8Array[]> {
   if (server !== undefined) return server.recordKeys();
+  if (webhookKeys !== undefined) return webhookKeys;
   const file = join(place.state, 'trust.json');
   return existsSync(file) ? readTrustFile(file).keys.map(({ der }) => der) : [];
 }

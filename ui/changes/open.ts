@@ -6,6 +6,7 @@ import { parseJsonBytes } from '../../base/json/parse.ts';
 import { isInForce } from '../../engine/delivery/timeline/timeline.ts';
 import type { Change, ChangeDetail, Changes, Scope, Site } from '../site/index.ts';
 import { lastApprovedIn, pendingIn, runningIn } from './current.ts';
+import { historyAt } from './earlier.ts';
 import { latestCheckOf, nearestOf, otherVersionsOf, releaseOf } from './history.ts';
 import { listChanges } from './list.ts';
 import { WAIT_MS } from './stage.ts';
@@ -58,6 +59,10 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
     },
     refused: async (environment) => (await views.of(environment)).published.refused,
     timelines: async (environment) => (await views.of(environment)).timelines,
+    drift: async (environment) => (await views.of(environment)).drift(),
+    history: async (environment, time) => historyAt(await views.of(environment), time),
+    isByWebhook: async (environment, entry) =>
+      (await eventsAt(site.records, entry, (await views.of(environment)).keys)) !== undefined,
     close: async () => views.close(),
   };
 }
@@ -78,6 +83,9 @@ async function detailOf(view: EnvironmentView, set: string): Promise<ChangeDetai
     deletes: [...(outline?.deletes ?? [])],
     missing: textsAt(report, 'missing'),
     extra: textsAt(report, 'extra'),
+    unreadable: textsAt(report, 'unreadable'),
+    unconfirmed: textsAt(report, 'unconfirmed'),
+    unready: textsAt(report, 'unready'),
   };
 }
 

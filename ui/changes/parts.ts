@@ -14,6 +14,7 @@ const MARKS: Readonly<Record<Stage, Mark | undefined>> = {
   refused: 'deny',
   expired: undefined,
   applying: 'waits',
+  admitted: 'warn',
   applied: 'allow',
   superseded: undefined,
   'rolled-back': 'warn',
@@ -25,7 +26,8 @@ const isStage = (word: string): word is Stage => Object.hasOwn(MARKS, word);
 /** All stages, in the order in which a change passes them. */
 export const STAGES: readonly Stage[] = Object.keys(MARKS).filter(isStage);
 
-export const stageText = (stage: Stage): string => stage.replace('-', ' ');
+export const stageText = (stage: Stage): string =>
+  stage === 'admitted' ? 'admitted, not confirmed' : stage.replace('-', ' ');
 
 export function stageMark(stage: Stage): Html {
   const kind = MARKS[stage];

@@ -7,7 +7,7 @@ import { assembleChange } from './change.ts';
 import type { ChangeContext } from './context.ts';
 import { latestCheckOf } from './history.ts';
 
-const SETTLED: readonly Stage[] = ['applying', 'applied', 'superseded', 'rolled-back'];
+const SETTLED: readonly Stage[] = ['applying', 'admitted', 'applied', 'superseded', 'rolled-back'];
 const MOST_CHANGES = 5_000;
 /** After more new records than this, starting again is cheaper than reading them. */
 const MOST_NEW = 1_000;

@@ -6,12 +6,13 @@ import { HOUR_MS } from '../../base/units.ts';
 import { type Events, readEvents } from '../../engine/delivery/timeline/statements.ts';
 import { applyEvent, emptyTimeline } from '../../engine/delivery/timeline/timeline.ts';
 import { isSignedBy, openSnapshots, timelineScopeKey } from '../../project/ledger/timeline.ts';
-import type { ClusterTimeline, RecordIndex } from '../site/index.ts';
+import { ALIVE_MS, type ClusterTimeline } from '../../reports/summary/drift.ts';
+import type { RecordIndex } from '../site/index.ts';
 import type { TrustedRecordKeys } from './keys.ts';
 
 const PAGE = 100;
-/** A webhook writes a snapshot every 6 hours, so each cluster that is alive has written within this time. */
-const ALIVE_MS = 7 * HOUR_MS;
+/** The kinds of statements that a timeline is built from. Snapshots are among the first. */
+export const TIMELINE_KINDS = ['delivery-event', 'applied', 'drift', 'comparison'] as const;
 
 /** The events in the webhook's statement at a ledger entry. Undefined unless a key of the webhook has signed it. */
 export async function eventsAt(
@@ -49,37 +50,49 @@ export function followTimelines(records: RecordIndex, environment: string) {
   };
 }
 
+/** The timelines as they were at an earlier time. Rejects with {AttestError} LEDGER_* | ARCHIVE_* */
+export async function timelinesAt(
+  records: RecordIndex,
+  environment: string,
+  keys: TrustedRecordKeys,
+  time: Date,
+): Promise<readonly ClusterTimeline[]> {
+  const clusters = new Map<string, ClusterTimeline>();
+  await readNewStatements(records, environment, { keys, clusters, last: -1 }, time.getTime());
+  return currentOf([...clusters.values()]);
+}
+
 /**
- * Applies the webhook's new statements to the timelines in `clusters`, and returns the newest ledger entry. There are two kinds:
- * `delivery-event` (events and snapshots) and `applied` (reports on how much of a set arrived). Each is read backwards, down to `last` or
- * until snapshots cover every cluster. Applying an event twice or out of order is harmless. The entry -1 means none.
+ * Applies the webhook's new statements to the timelines in `clusters`, and returns the newest ledger entry. Each of the `TIMELINE_KINDS` is
+ * read backwards, down to `last` or until snapshots cover every cluster. Applying an event twice or out of order is harmless. The entry -1
+ * means none.
+ * @param to leaves out the statements after this time, in milliseconds
  */
 async function readNewStatements(
   records: RecordIndex,
   environment: string,
-  { keys, clusters, last }: TimelineState,
+  { keys, clusters, last }: Omit<TimelineState, 'since'>,
+  to?: number,
 ) {
   const scope = [environment];
-  const [event, applied] = (['delivery-event', 'applied'] as const).map(
+  const newestOf = TIMELINE_KINDS.map(
     (kind) => records.list({ scope, kind }, { limit: 1 }).records[0]?.entry ?? -1,
   );
-  const top = Math.max(last, event ?? -1, applied ?? -1);
+  const top = Math.max(last, ...newestOf);
   const snapshots = openSnapshots();
   let newest: number | undefined;
   // Entries up to this one are skipped: they were read before, or a snapshot replaces them.
   let lowestEntry = last;
-  for (const kind of ['delivery-event', 'applied'] as const)
+  for (const kind of TIMELINE_KINDS)
     for (let before: number | undefined = top + 1; before !== undefined && before > lowestEntry + 1; ) {
-      const page = records.list({ scope, kind }, { limit: PAGE, before });
+      const page = records.list({ scope, kind, to }, { limit: PAGE, before });
       for (const { entry } of page.records) {
         const read = entry > lowestEntry ? await eventsAt(records, entry, keys) : undefined;
         if (read?.environment !== environment) continue;
-        const clusterTimeline = clusters.get(timelineScopeKey(read)) ?? {
-          cluster: read.cluster,
-          timeline: emptyTimeline(),
-        };
-        clusters.set(timelineScopeKey(read), clusterTimeline);
-        for (const one of read.events) applyEvent(clusterTimeline.timeline, one);
+        const { timeline = emptyTimeline(), heardAt = '' } = clusters.get(timelineScopeKey(read)) ?? {};
+        const latest = read.time > heardAt ? read.time : heardAt;
+        clusters.set(timelineScopeKey(read), { cluster: read.cluster, timeline, heardAt: latest });
+        for (const one of read.events) applyEvent(timeline, one);
         snapshots.add(read);
         newest ??= Date.parse(read.time);
         // Every live cluster has appeared by now, so the entries that their snapshots replace need not be read.
@@ -92,10 +105,19 @@ async function readNewStatements(
   return top;
 }
 
-/** A cluster that was rebuilt has a new uid under its old name. Only the latest one counts. */
+/**
+ * A cluster that was rebuilt has a new uid under its old name. Only the latest one counts. A server that was started again without a
+ * connection signs under that name without a uid.
+ */
 function currentOf(clusters: readonly ClusterTimeline[]): readonly ClusterTimeline[] {
   const ordered = clusters.toSorted((a, b) => (a.timeline.latest < b.timeline.latest ? 1 : -1));
-  return ordered.filter(
-    ({ cluster }, index) => ordered.findIndex((other) => other.cluster.name === cluster.name) === index,
-  );
+  const isDisconnected = ({ cluster: { name }, heardAt }: ClusterTimeline): boolean =>
+    clusters.some(
+      (one) => one.cluster.name === name && one.cluster.uid === undefined && one.heardAt > heardAt,
+    );
+  return ordered
+    .filter(
+      ({ cluster }, index) => ordered.findIndex((other) => other.cluster.name === cluster.name) === index,
+    )
+    .map((one) => ({ ...one, isDisconnected: isDisconnected(one) }));
 }

@@ -2,19 +2,22 @@
 // Caches the changes of each environment for the web UI. A view is rebuilt when the ledger, the Project or a signed statement changes, and
 // at least every 30 seconds.
 import { isProtected } from '../../engine/config/delivery.ts';
+import type { SignedDrift } from '../../reports/summary/summary.ts';
 import type { Change, RecordFilter, Site } from '../site/index.ts';
 import { openAdmissions } from './admitted.ts';
 import { openChecks } from './checks.ts';
-import type { ChangeContext } from './context.ts';
+import { type ChangeContext, isIndexComplete } from './context.ts';
+import { signedDriftIn } from './drift.ts';
 import { followKeys, type TrustedRecordKeys } from './keys.ts';
 import { openLruCache } from './lru_cache.ts';
 import { NOTHING_PUBLISHED, type PublishedBundles, readPublished } from './published.ts';
 import { openSettled } from './settled.ts';
-import { followTimelines } from './timelines.ts';
+import { followTimelines, TIMELINE_KINDS } from './timelines.ts';
 
 /** A snapshot of one environment (keys, change bundles, statements, timelines), with the changes that were computed from it. */
 export interface EnvironmentView extends ChangeContext {
   change(set: string): Promise<Change | undefined>;
+  drift(): Promise<SignedDrift | undefined>;
   /** Computes a list once for this view. */
   cachedList(
     name: string,
@@ -59,12 +62,21 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
   /** A cache key that changes with each record that can change a stage. */
   function cacheKeyOf(environment: string, requiresRecord: boolean, now: number): string {
     const filters: readonly Omit<RecordFilter, 'scope'>[] = requiresRecord
-      ? [{ phase: 'check' }, { kind: 'applied' }, { kind: 'delivery-event' }]
+      ? [{ phase: 'check' }, ...TIMELINE_KINDS.map((kind) => ({ kind }))]
       : [{ phase: 'check' }, { phase: 'admission' }];
     const newest = filters.map(
       (one) => site.records.list({ scope: [environment], ...one }, { limit: 1 }).records[0]?.entry,
     );
-    return [version, isUntroubled(), Math.floor(now / FRESH_MS), ...newest].join(' ');
+    // A coverage gap may name several environments.
+    const other = site.records.list({ scope: 'all', kind: 'other' }, { limit: 1 }).records[0]?.entry;
+    return [
+      version,
+      isUntroubled(),
+      isIndexComplete(site.records),
+      other,
+      Math.floor(now / FRESH_MS),
+      ...newest,
+    ].join(' ');
   }
 
   /** Returns the last view while its cache key (`mark`) and the trusted keys are the same. Otherwise it builds the next one. */
@@ -83,11 +95,14 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
       // The views of an environment are built one at a time, because they share the reader of timelines.
       await before?.view.catch(() => undefined);
       const hasNoHoles = isUntroubled();
+      const watched =
+        requiresRecord || keys.project === undefined ? await slot.timelines(keys, now, hasNoHoles) : [];
       const context: ChangeContext = {
         ...{ site, environment, keys, now, imagesAt, hasNoHoles, isProtected: requiresRecord },
         published: (await published()).get(environment) ?? NOTHING_PUBLISHED,
         signed: (await site.people.gathered(environment)).signed,
-        timelines: requiresRecord ? await slot.timelines(keys, now, hasNoHoles) : [],
+        timelines: requiresRecord ? watched : [],
+        watched,
         check: (ref) => check(ref, keys),
       };
       return viewOf(context, slot.settled(context));
@@ -105,8 +120,10 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
 
 function viewOf(context: ChangeContext, find: EnvironmentView['change']): EnvironmentView {
   const [changes, lists] = [memoize<Change | undefined>(), memoize<readonly Change[]>()];
+  const drift = memoize<SignedDrift | undefined>();
   const view: EnvironmentView = {
     ...context,
+    drift: () => drift('', () => signedDriftIn(context)),
     change: (set) => changes(set, () => find(set)),
     cachedList: (name, make) => lists(name, () => make(view)),
   };

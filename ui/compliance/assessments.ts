@@ -131,6 +131,8 @@ function hasNewRecords(
   const period = { from: Date.parse(from), to: to === undefined ? undefined : to - 1 };
   if (records.list({ scope, kind: 'decision', ...period }, { limit: 1, after }).records.length > 0)
     return true;
+  // A comparison may be the result of a coverage gap.
+  if (records.list({ scope, kind: 'comparison' }, { limit: 1, after }).records.length > 0) return true;
   const others = records.list({ scope: 'all', kind: 'other' }, { limit: MOST_OTHERS, after }).records;
   return (
     others.length === MOST_OTHERS ||

@@ -153,7 +153,7 @@ async function refusalOf(
   const bundles = ((await site.server?.sets()) ?? []).filter(({ record }) => record === indexed.digest);
   // Anybody who can publish can add a damaged copy of a change bundle.
   const bundle = bundles.find(({ refusal }) => refusal === undefined) ?? bundles[0];
-  const hasStarted = stage === 'applying' || stage === 'applied';
+  const hasStarted = stage === 'applying' || stage === 'admitted' || stage === 'applied';
   // `refusal`: the bundle is invalid. `revoked`: somebody took it back. `startRefusal`: its set may not be applied for the first time.
   const why = bundle?.refusal ?? bundle?.revoked ?? (hasStarted ? undefined : bundle?.startRefusal);
   return why && { code: 'record.refused', message: `the webhook refuses its change bundle: ${why.message}` };

@@ -32,6 +32,7 @@ import {
 } from '../site/index.ts';
 import { blockedSections } from './blocked.ts';
 import { contentSections } from './content.ts';
+import { changeDriftSection } from './drift.ts';
 import { workloadsTable } from './live.ts';
 import { requireEnvironment, whyIncomplete } from './query.ts';
 import { ablePart, changeLink } from './table.ts';
@@ -66,6 +67,7 @@ export async function changePage(site: Site, visit: Visit): Promise<Reply> {
   const main = [
     top,
     blockedSections(site, change, detail),
+    await changeDriftSection(site, change),
     historySection(change),
     await workloadsSection(site, change, detail),
     contentSections(change, detail, visit),
@@ -85,6 +87,7 @@ const TITLES: Readonly<Partial<Record<Change['stage'], string>>> = {
   approved: 'needs a new check',
   expired: 'has expired',
   applying: 'is being applied',
+  admitted: 'is admitted, not confirmed,',
   applied: 'is applied',
   released: 'is released',
   unverified: 'has no trusted release',
@@ -158,7 +161,7 @@ async function workloadsSection(
   { environment, set, stage }: Change,
   { objects }: ChangeDetail,
 ): Promise<Part> {
-  if (!['applying', 'applied', 'revoked'].includes(stage)) return undefined;
+  if (!['applying', 'admitted', 'applied', 'revoked'].includes(stage)) return undefined;
   const view = await clusterViewOf(site, environment);
   if (view.kind === 'absent') return undefined;
   if (view.kind !== 'read')

@@ -27,17 +27,33 @@ interface ObjectRow {
 }
 
 /**
- * Objects that the webhook reports as missing or left over (`extra`) come first, then deletions, then the rest: access rights, workloads,
+ * Objects that the webhook reports as missing, left over (`extra`), unready or unconfirmed come first, then deletions, then the rest: access rights, workloads,
  * others. `inReviewOrder` requires a state from a diff; `new` for all makes it sort by kind alone.
  */
-function rowsOf({ objects, deletes, missing, extra }: ChangeDetail): readonly ObjectRow[] {
+function rowsOf({
+  objects,
+  deletes,
+  missing,
+  extra,
+  unreadable,
+  unconfirmed,
+  unready,
+}: ChangeDetail): readonly ObjectRow[] {
   const row = (note: Part) => (id: string) => ({ id, digest: objects?.get(id), note });
-  const reported = new Set([...missing, ...extra]);
+  const reported = new Set([...missing, ...extra, ...unready, ...unconfirmed]);
   const isOther = (id: string): boolean => !reported.has(id);
   const others = [...(objects?.keys() ?? [])].filter(isOther);
   return [
-    ...missing.map(row(mark('warn', 'not admitted as approved'))),
+    ...missing.map((id) =>
+      row(
+        unreadable.includes(id)
+          ? mark('error', 'the server may not read it: run countersign doctor')
+          : mark('warn', 'did not arrive as approved'),
+      )(id),
+    ),
     ...extra.map(row(mark('warn', 'should be gone'))),
+    ...unready.map(row(mark('waits', 'not ready'))),
+    ...unconfirmed.map(row('unconfirmed: not read back')),
     ...deletes.filter(isOther).map(row('to be deleted')),
     ...inReviewOrder(others.map((id) => ({ id, state: 'new' }) as const)).map(({ id }) => row(undefined)(id)),
   ];

@@ -36,6 +36,7 @@ import {
 } from '../site/index.ts';
 import { changesCsv } from './api.ts';
 import { alarmPart, clusterSections } from './cluster.ts';
+import { driftAlarm } from './drift.ts';
 import { type ChangesQuery, changesQuery, requireEnvironment, whyIncomplete } from './query.ts';
 import { ablePart, changeLink, changesTable } from './table.ts';
 
@@ -86,13 +87,14 @@ export async function deploymentsPage(site: Site, visit: Visit): Promise<Reply> 
           runningSection(await runningSoon(site, environment), listing),
         ];
   const [top, alarm] = [await topOf(listing), view && environment && alarmPart(view, environment)];
+  const drift = isWhole ? await driftAlarm(site, environment) : undefined;
   const title = environment === undefined ? 'Deployments' : `Deployments in ${environment}`;
   return {
     kind: 'page',
     title,
     current: 'deployments',
     isLive: true,
-    main: [headline({ ...top, lead: [top.lead, alarm] }), changesSection(listing), own],
+    main: [headline({ ...top, lead: [top.lead, drift, alarm] }), changesSection(listing), own],
   };
 }
 

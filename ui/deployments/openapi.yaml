@@ -33,7 +33,7 @@ components:
   schemas:
     DeploymentStage:
       type: string
-      enum: [denied, waiting, rejected, approved, unverified, released, refused, expired, applying, applied, superseded, rolled-back, revoked]
+      enum: [denied, waiting, rejected, approved, unverified, released, refused, expired, applying, admitted, applied, superseded, rolled-back, revoked]
     Deployment:
       type: object
       additionalProperties: false
@@ -60,7 +60,7 @@ components:
             additionalProperties: false
             required: [step, text]
             properties:
-              step: {type: string, enum: [checked, approved, rejected, released, applied, superseded, rolled-back, revoked]}
+              step: {type: string, enum: [checked, approved, rejected, released, applied, ready, superseded, rolled-back, revoked]}
               text: {type: string, description: 'The step in words, such as `approved 1 of 2`.'}
               time: {type: string, format: date-time}
               by: {type: string}

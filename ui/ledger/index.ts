@@ -4,6 +4,8 @@ import type { Section, Site } from '../site/index.ts';
 import { recordBundle } from './bundle.ts';
 import { listRecords, RECORDS_PATH } from './list.ts';
 
+export { requireCurrent } from './current.ts';
+
 export const ledgerSection = (site: Site): Section => ({
   routes: [
     { method: 'GET', path: RECORDS_PATH, handle: (visit) => listRecords(site, visit) },

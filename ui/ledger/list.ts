@@ -82,7 +82,7 @@ function filterOf({ query, visitor }: Visit): RecordFilter {
   return {
     ...Object.fromEntries(TEXTS.map((name) => [name, textIn(query, name)])),
     scope: narrowed(visitor.scope, textIn(query, 'environment')),
-    kind: choiceIn(query, 'kind', ['decision', 'applied', 'delivery-event', 'other']),
+    kind: choiceIn(query, 'kind', ['decision', 'applied', 'delivery-event', 'drift', 'comparison', 'other']),
     phase: choiceIn(query, 'phase', ['check', 'admission', 'audit']),
     verdict: choiceIn(query, 'verdict', ['allow', 'deny', 'pending', 'error']),
     set: digestIn(query, 'set'),

@@ -9,7 +9,7 @@ paths:
         refused. The status is 503 while the server has not read the whole ledger.
       parameters:
         - {name: environment, in: query, description: The name of an environment., schema: {type: string}}
-        - {name: kind, in: query, description: The kind of the statement., schema: {enum: [decision, applied, delivery-event, other]}}
+        - {name: kind, in: query, description: The kind of the statement., schema: {enum: [decision, applied, delivery-event, drift, comparison, other]}}
         - {name: phase, in: query, description: Where a decision was made., schema: {enum: [check, admission, audit]}}
         - {name: verdict, in: query, description: '`deny` leaves out `pending`.', schema: {enum: [allow, deny, pending, error]}}
         - {name: id, in: query, description: The id of a decision., schema: {type: string}}
@@ -74,7 +74,7 @@ components:
       properties:
         entry: {type: integer, description: 'The number in the ledger, from 0.'}
         time: {type: string, description: RFC 3339.}
-        kind: {enum: [decision, applied, delivery-event, other]}
+        kind: {enum: [decision, applied, delivery-event, drift, comparison, other]}
         id: {type: string}
         phase: {type: string}
         verdict:

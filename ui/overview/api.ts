@@ -1,10 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// `GET /v1/reports/summary`: the data of the overview as JSON, or one of its tables as CSV.
+// `GET /v1/reports/summary`: the data of the overview as JSON, or one of its tables as CSV. `GET /v1/reports/history`: an earlier state.
 import type { Table } from '../../reports/html/parts/index.ts';
 import type { Dimension, Overview } from '../../reports/summary/summary.ts';
-import { choiceIn, type Reply, type Site, UiError, type Visit } from '../site/index.ts';
+import { requireCurrent } from '../ledger/index.ts';
+import {
+  choiceIn,
+  type Reply,
+  refuseUnknown,
+  type Site,
+  timeIn,
+  UiError,
+  type Visit,
+} from '../site/index.ts';
 import { ownedBy, ownersIn } from './pages/exceptions.ts';
 import { type OverviewRequest, overviewRequestOf, TABLES, type TableName } from './request.ts';
+import { historyOf } from './summary/history.ts';
 import { ownerRowsOf, ruleRowsOf } from './summary/organisation.ts';
 import type { Overviews } from './summary/summaries.ts';
 import { exceptionsTable } from './tables/exceptions.ts';
@@ -36,6 +46,19 @@ export async function summaryReply(site: Site, summaries: Overviews, visit: Visi
     name: `${name}-${request.days.to}.csv`,
     table: tablesOf(site, overview, request, visit.query)[name](),
   };
+}
+
+export async function historyReply(site: Site, visit: Visit): Promise<Reply> {
+  refuseUnknown(visit.query, ['at', 'environment']);
+  const [request, at] = [overviewRequestOf(site, visit, false), timeIn(visit.query, 'at', 'start')];
+  if (at === undefined || at > request.now.getTime())
+    throw new UiError(
+      'UI_REQUEST',
+      'the parameter "at" must be a time in the past',
+      `the time of the server is ${request.now.toISOString()}`,
+    );
+  await requireCurrent(site);
+  return { kind: 'json', value: await historyOf(site, new Date(at), request) };
 }
 
 function tablesOf(

@@ -21,8 +21,130 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/Summary'}}
             text/csv: {schema: {type: string}}
         default: {$ref: '#/components/responses/Refused'}
+  /v1/reports/history:
+    get:
+      operationId: getHistory
+      summary: What ran in the environments at an earlier time, who approved it, and with which records
+      description: The same value as `countersign status --at`. Only statements that a key of the webhook has signed count.
+      parameters:
+        - {name: at, in: query, required: true, description: A time in the past. A date means its start in UTC., schema: {type: string}}
+        - {name: environment, in: query, description: Only this environment., schema: {type: string}}
+      responses:
+        '200':
+          description: The state at that time.
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/History'}}
+        default: {$ref: '#/components/responses/Refused'}
 components:
   schemas:
+    History:
+      type: object
+      additionalProperties: false
+      required: [at, incomplete, environments]
+      properties:
+        at: {type: string, format: date-time}
+        incomplete: {type: array, items: {type: string}, description: Why something may be missing. Empty if everything was read.}
+        environments:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, clusters, gaps]
+            properties:
+              name: {type: string}
+              unknown: {type: string, description: Why nothing is known about that time.}
+              clusters:
+                type: array
+                items:
+                  type: object
+                  additionalProperties: false
+                  required: [cluster, sets, drift]
+                  properties:
+                    cluster: {$ref: '#/components/schemas/Cluster'}
+                    sets: {type: array, items: {$ref: '#/components/schemas/SetInForce'}}
+                    drift: {$ref: '#/components/schemas/ClusterDrift'}
+              gaps: {type: array, items: {$ref: '#/components/schemas/CoverageGap'}, description: The gaps that lasted at that time.}
+    SetInForce:
+      type: object
+      additionalProperties: false
+      required: [set, since, how, status, records]
+      properties:
+        set: {type: string, description: SHA-256 (hex) of the set.}
+        since: {type: string, format: date-time}
+        how: {enum: [applied, rolled-back, adopted, reinstated]}
+        status:
+          description: The webhook's last report by then. `started` means none. `admitted` means that nothing was read back.
+          enum: [started, admitted, partial, extra, complete, ready]
+        completeAt: {type: string, format: date-time}
+        readyAt: {type: string, format: date-time}
+        records:
+          description: The record that started the set comes first. Only `digest` is known of a record that the server lacks.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [digest]
+            properties:
+              digest: {type: string}
+              id: {type: string}
+              time: {type: string, format: date-time}
+              approvers:
+                description: Empty if the rules alone allowed the set.
+                type: array
+                items: {type: object, additionalProperties: false, required: [person, role], properties: {person: {type: string}, role: {type: string}}}
+              revoked: {type: string, description: Why the record no longer counted at that time.}
+        application: {type: string}
+        revision: {type: string}
+        images: {type: array, items: {type: string}}
+        objects: {type: integer}
+    Cluster:
+      type: object
+      additionalProperties: false
+      properties:
+        name: {type: string}
+        uid: {type: string, description: The uid of the namespace kube-system.}
+    ClusterDrift:
+      type: object
+      additionalProperties: false
+      required: [cluster, state, text, count, objects, unreadable]
+      properties:
+        cluster: {$ref: '#/components/schemas/Cluster'}
+        state: {enum: [same, differs, unknown]}
+        text: {type: string}
+        unknown: {type: string, description: Why there may be drift besides `objects`.}
+        comparedAt: {type: string, format: date-time, description: When the server last compared everything.}
+        count: {type: integer, description: The number of objects with drift. `objects` has at most 500.}
+        objects:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [id, kind, since, paths]
+            properties:
+              id: {type: string}
+              kind: {enum: [changed, missing, unapproved]}
+              since: {type: string, format: date-time}
+              paths: {type: array, items: {type: string}}
+              manager: {type: string, description: The last field manager. The writer chooses this name.}
+              set: {type: string, description: The set that decides the object.}
+              by: {type: object, additionalProperties: false, required: [user, under], properties: {user: {type: string}, under: {enum: [on-call, break-glass]}}}
+        unreadable:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [group, resource, why]
+            properties: {group: {type: string}, resource: {type: string}, namespace: {type: string}, why: {enum: [forbidden, unavailable]}}
+    CoverageGap:
+      type: object
+      additionalProperties: false
+      required: [from, text, result, afterwards]
+      properties:
+        from: {type: string, format: date-time}
+        to: {type: string, format: date-time, description: Absent while the gap lasts.}
+        text: {type: string}
+        result: {enum: [same, differs, unknown], description: The result of the comparison after the gap.}
+        afterwards: {type: string, description: That result in words.}
     Summary:
       type: object
       additionalProperties: false
@@ -103,13 +225,15 @@ components:
               type: array
               items: {$ref: '#/components/schemas/SummaryChange', required: [since, note]}
         drift:
-          description: Whether the cluster runs the approved objects. Absent if no cluster is configured.
+          description: Whether the cluster runs the approved objects. Only a protected environment has the lists. Others lack the field without a cluster.
           type: object
           additionalProperties: false
           required: [state, text]
           properties:
             state: {enum: [same, differs, unknown]}
             text: {type: string}
+            clusters: {type: array, items: {$ref: '#/components/schemas/ClusterDrift'}}
+            gaps: {type: array, items: {$ref: '#/components/schemas/CoverageGap'}, description: Those of the last seven days.}
     SummaryChange:
       type: object
       additionalProperties: false

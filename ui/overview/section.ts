@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The routes of the web UI's overview: its three pages and `/v1/reports/summary`. It also polls the health, so that open pages reload.
-import { ADDRESSES, type Section, type Site } from '../site/index.ts';
-import { summaryReply } from './api.ts';
+// The routes of the web UI's overview: its three pages, `/v1/reports/summary` and `/v1/reports/history`. It also polls the health, so that open pages reload.
+import { ADDRESSES, type Section, type Site, type Visit } from '../site/index.ts';
+import { historyReply, summaryReply } from './api.ts';
 import { exceptionsPage } from './pages/exceptions.ts';
 import { organisationPage } from './pages/organisation.ts';
 import { overviewPage } from './pages/overview.ts';
 import { OVERVIEW_STYLE } from './pages/style.ts';
 import { SUMMARY_PATH } from './request.ts';
 import { watchHealth } from './summary/health.ts';
-import { openOverviews } from './summary/summaries.ts';
+import { type Overviews, openOverviews } from './summary/summaries.ts';
 
 const HEALTH_MS = 5_000;
 
@@ -20,6 +20,7 @@ export function overviewSection(site: Site, healthMs = HEALTH_MS): Section {
     [ADDRESSES.organisation(), organisationPage],
     [ADDRESSES.exceptions(), exceptionsPage],
     [SUMMARY_PATH, summaryReply],
+    ['/v1/reports/history', (own: Site, _: Overviews, visit: Visit) => historyReply(own, visit)],
   ] as const;
   return {
     routes: handlers.map(([path, handler]) => ({

@@ -64,8 +64,9 @@ export function recordColumnsOf(
   const record: IndexedRecord = {
     ...common,
     kind:
-      (['applied', 'delivery-event'] as const).find((kind) => DELIVERY_TYPES[kind] === predicateType) ??
-      'other',
+      (['applied', 'delivery-event', 'drift', 'comparison'] as const).find(
+        (kind) => DELIVERY_TYPES[kind] === predicateType,
+      ) ?? 'other',
     // A record about several environments is only for visitors who see all of them.
     ...field('environment', others.length === 0 ? environment : undefined),
     ...field('set', set),

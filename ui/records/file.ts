@@ -5,7 +5,7 @@ import { type IndexFile, type IndexFormat, openIndexFile } from '../../attest/le
 import type { LedgerLocation } from '../../project/ledger/location.ts';
 
 /** Increase the version with every change to the tables or to their content. Each version has its own file, so versions can run side by side. */
-const VERSION = 1;
+const VERSION = 2;
 /** How long the web UI's thread waits for another writer. The follower tries again later. */
 const TIMEOUT_MS = 100;
 

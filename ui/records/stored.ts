@@ -8,7 +8,7 @@ import { field, parseVerdict, type RecordColumns } from './columns.ts';
 
 export type StoredRow = Record<string, SQLOutputValue>;
 
-const KINDS = ['decision', 'applied', 'delivery-event'] as const;
+const KINDS = ['decision', 'applied', 'delivery-event', 'drift', 'comparison'] as const;
 
 /** The time of a record in milliseconds; undefined if it states none. */
 export function millisecondsOf({ time }: IndexedRecord): number | undefined {

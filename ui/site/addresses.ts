@@ -49,6 +49,10 @@ export const ADDRESSES = {
     environment === undefined ? '/ui/deployments' : `/ui/deployments/${encoded(environment)}`,
   change: (environment: string, set: string) =>
     `/ui/deployments/${encoded(environment)}/changes/${encoded(set)}`,
+  drift: (environment: string) => `/ui/deployments/${encoded(environment)}/drift`,
+  /** The page of a statement about drift or a comparison, by its entry in the ledger. */
+  webhookStatement: (environment: string, entry: number) =>
+    `/ui/deployments/${encoded(environment)}/statements/${entry}`,
   workloads: (environment: string) => `/ui/deployments/${encoded(environment)}/workloads`,
   /** @param id `<group>/<Kind>/<namespace>/<name>` */
   workload: (environment: string, id: string) =>

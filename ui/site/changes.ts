@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The types of a change as the web UI shows it. A change is one set of objects in one environment, from its first check to its end.
 // ui/changes implements `Changes`.
-import type { AppliedPredicate } from '../../engine/delivery/timeline/applied.ts';
-import type { Timeline } from '../../engine/delivery/timeline/timeline.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import type { ClusterTimeline } from '../../reports/summary/drift.ts';
+import type { EnvironmentHistory } from '../../reports/summary/history.ts';
+import type { SignedDrift } from '../../reports/summary/summary.ts';
 import type { PublishedSet } from './link.ts';
 import type { ApprovalState } from './people.ts';
 import type { Scope } from './visitor.ts';
@@ -12,6 +13,7 @@ import type { Scope } from './visitor.ts';
  * The stage of a change.
  * - `approved`: it has its approvals, and needs a new check.
  * - `released`: a signed record allows it. `unverified`: no trusted key has signed that record.
+ * - `admitted`: the webhook has admitted every object, and nothing confirms that they were stored.
  * - `refused`: the webhook does not accept its change bundle. `expired`: it has waited too long.
  */
 export type Stage =
@@ -24,6 +26,7 @@ export type Stage =
   | 'refused'
   | 'expired'
   | 'applying'
+  | 'admitted'
   | 'applied'
   | 'superseded'
   | 'rolled-back'
@@ -36,6 +39,7 @@ export interface ChangeStep {
     | 'rejected'
     | 'released'
     | 'applied'
+    | 'ready'
     | 'superseded'
     | 'rolled-back'
     | 'revoked';
@@ -86,12 +90,10 @@ export interface ChangeDetail {
   /** Of a set in force: the objects that the webhook reports as missing, and as left over. */
   readonly missing: readonly string[];
   readonly extra: readonly string[];
-}
-
-/** The webhook's signed account of which sets started, were applied or were replaced, for one environment in one cluster. */
-export interface ClusterTimeline {
-  readonly cluster: AppliedPredicate['cluster'];
-  readonly timeline: Timeline;
+  /** Its objects that the server may not read, that it did not read back, and that were not available when the set was complete. */
+  readonly unreadable: readonly string[];
+  readonly unconfirmed: readonly string[];
+  readonly unready: readonly string[];
 }
 
 export interface Changes {
@@ -125,5 +127,11 @@ export interface Changes {
   refused(environment: string): Promise<readonly PublishedSet[]>;
   /** The sets in force in each cluster, the most recently active first. Empty for an environment that requires no record. */
   timelines(environment: string): Promise<readonly ClusterTimeline[]>;
+  /** The open drift and the recent coverage gaps. Undefined for an environment that requires no record. */
+  drift(environment: string): Promise<SignedDrift | undefined>;
+  /** The sets that were in force at an earlier time, with their records. */
+  history(environment: string, at: Date): Promise<EnvironmentHistory>;
+  /** Whether a key of the webhook has signed the statement about delivery at a ledger entry. */
+  isByWebhook(environment: string, entry: number): Promise<boolean>;
   close(): Promise<void>;
 }

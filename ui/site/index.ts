@@ -6,7 +6,7 @@
 // - records.ts describes the index of the ledger, people.ts the signed statements, and changes.ts a set of objects on its way to a cluster.
 // - link.ts has the calls to the server's main thread. updates.ts tells caches and open pages that data has changed.
 export { ADDRESSES, type DecisionsQuery, type SiteAddress, withQuery } from './addresses.ts';
-export type { Change, ChangeDetail, ChangeStep, Changes, ClusterTimeline, Stage } from './changes.ts';
+export type { Change, ChangeDetail, ChangeStep, Changes, Stage } from './changes.ts';
 export { notFound, UI_STATUS, UiError, type UiErrorCode } from './error.ts';
 export type { HealthCheck, PublishedSet, ServerLink } from './link.ts';
 export type { ApprovalState, GivenApproval, People, RoleState } from './people.ts';

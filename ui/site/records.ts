@@ -11,7 +11,7 @@ export interface IndexedRecord {
   /** SHA-256 (hex) of the statement. */
   readonly digest: string;
   readonly predicateType: string;
-  readonly kind: 'decision' | 'applied' | 'delivery-event' | 'other';
+  readonly kind: 'decision' | 'applied' | 'delivery-event' | 'drift' | 'comparison' | 'other';
   readonly id?: string;
   /** RFC 3339. */
   readonly time?: string;

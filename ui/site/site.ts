@@ -33,6 +33,10 @@ export interface Sources {
   readonly updates: Updates;
   /** Absent for `countersign status`, which reads the ledger without a server. */
   readonly server?: ServerLink;
+  /** Without a server: the public keys (SPKI DER) of the webhook. Absent: those of trust.json in the state folder. */
+  readonly webhookKeys?: readonly Uint8Array[];
+  /** Without a server: finds the statement of a record in the published change bundles, by its digest. */
+  readonly publishedRecord?: (digest: string) => Promise<Uint8Array | undefined>;
   /** The flags for reaching registries. Absent: only the Project's settings apply. */
   readonly registry?: Pick<RegistrySettings, 'plainHttp' | 'privateHosts' | 'tokenServices'>;
   /** The values of `--policy`. */

@@ -35,5 +35,5 @@ export function gapResultOf(gap: Gap, comparison: ComparisonPredicate | undefine
   if (comparison !== undefined)
     return { result: comparison.result, text: `${comparisonText(comparison)} at ${comparison.time}` };
   const why = gap.to === undefined ? 'the gap has not ended' : 'no comparison followed';
-  return { result: 'unknown', text: `unknown: ${why}` };
+  return { result: 'unknown', text: `unknown, because ${why}` };
 }

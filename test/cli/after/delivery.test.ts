@@ -6,7 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { openLedger } from '../../../attest/index.ts';
 import { textAt } from '../../../base/json/fields.ts';
 import { readTar } from '../../../engine/archive/index.ts';
-import { appliedStatement, eventStatements } from '../../../engine/delivery/timeline/statements.ts';
+import {
+  appliedStatement,
+  comparisonStatement,
+  driftStatement,
+  eventStatements,
+} from '../../../engine/delivery/timeline/statements.ts';
 import { type Gap, gapStatement } from '../../../engine/record/gap.ts';
 import { openRows } from '../../../project/ledger/location.ts';
 import { effectiveSets } from '../../../project/ledger/timeline.ts';
@@ -28,7 +33,7 @@ const place = { environment: 'production', cluster: { name: 'eu-1' } };
 const applied = (clock: string, missing: readonly string[]): string =>
   appliedStatement(SET, {
     ...{ ...place, time: at(clock), record: { sha256: 'a'.repeat(64) }, missing, extra: [], unseen: [] },
-    status: missing.length > 0 ? 'partial' : 'complete',
+    ...(missing.length > 0 ? { status: 'partial' } : { status: 'complete', completeAt: at(clock) }),
     counts: { objects: 2, missing: missing.length, extra: 0, unseen: 0 },
   });
 const gap = (clock: string, more: Partial<Gap>): string =>
@@ -77,11 +82,15 @@ beforeAll(async () => {
 
 const run = (...words: readonly string[]) => countersign([...words, '--state', state]);
 const COMPLETE = `complete, in cluster "eu-1", at ${at('10:20')}, entry 3 of the ledger`;
-const GAPS = [
+const GAP_TEXTS = [
   `the webhook was switched off between ${at('11:59')} and ${at('12:31')}`,
   `the webhook configuration was missing since ${at('15:00')}`,
   `the webhook configuration was missing between ${at('15:00')} and ${at('15:02')} (this statement could not be verified)`,
 ];
+const GAPS = GAP_TEXTS.map(
+  (text, index) =>
+    `${text}; afterwards: unknown, because ${index === 1 ? 'the gap has not ended' : 'no comparison followed'}`,
+);
 
 describe('the records of a set', () => {
   it('are listed with what each statement reports', async () => {
@@ -186,7 +195,7 @@ describe('a report', () => {
     );
     expect(JSON.parse(files.get('index.json') ?? '')).toMatchObject({
       applied: [{ decision: ID, status: COMPLETE, file: 'delivery/3.json' }],
-      coverageGaps: GAPS.map((text) => ({ environments: ['production'], gap: text })),
+      coverageGaps: GAP_TEXTS.map((text) => ({ environments: ['production'], gap: text })),
     });
     expect(files.get('index.html')?.match(/Coverage gap: |applied: complete/g)).toHaveLength(4);
     expect([...files.keys()].filter((path) => path.startsWith('delivery/'))).toHaveLength(6);
@@ -195,6 +204,65 @@ describe('a report', () => {
   it('leaves out the gaps of other periods', async () => {
     const { err } = await sample(join(folders.make(), 'sample'), '--to', '2026-11-02T11:00:00Z');
     expect(err).toBe('');
+  });
+});
+
+describe('a report with comparisons and drift', () => {
+  it('has the result of each gap and the drift of its period, which untrusted statements do not change', async () => {
+    const own = folders.make();
+    const ledger = openLedger({ directory: own, now: () => new Date('2026-10-01T00:00:00Z'), create: true });
+    const drift = { id: '/ConfigMap/shop/a', kind: 'missing', since: at('12:10'), paths: [] } as const;
+    const compared = (clock: string, count: number) =>
+      comparisonStatement({
+        ...place,
+        time: at(clock),
+        result: count > 0 ? 'differs' : 'same',
+        drift: [],
+        unreadable: [],
+        counts: { objects: 2, drift: count, unreadable: 0, secrets: 0 },
+      });
+    const ended = (clock: string) => driftStatement({ ...place, time: at(clock), began: [], ended: [drift] });
+    for (const [key, statement] of [
+      [
+        signer,
+        statementWith({
+          id: ID,
+          time: at('10:00'),
+          scope: { environment: 'production', operations: ['CREATE'] },
+        }),
+      ],
+      [signer, compared('11:00', 0)],
+      [signer, gap('12:30', { to: at('12:30') })],
+      [stranger, compared('12:31', 0)],
+      [signer, driftStatement({ ...place, time: at('12:32'), began: [drift], ended: [] })],
+      [signer, compared('12:32', 1)],
+      [stranger, ended('12:40')],
+      [signer, ended('13:00')],
+    ] as const)
+      await appendTo(ledger, key, Buffer.from(statement));
+    writeFileSync(join(own, 'trust.json'), JSON.stringify(trustOf([trustedKey(signer)], [ledger])));
+    await ledger.close();
+    const out = join(folders.make(), 'sample');
+    await countersign([
+      'report',
+      'sample',
+      '--env',
+      'production',
+      '--from',
+      '2026-11-01',
+      '--to',
+      '2026-11-03',
+      '--seed',
+      'a',
+      '--out',
+      out,
+      '--state',
+      own,
+    ]);
+    expect(readFileSync(join(out, 'index.md'), 'utf8').match(/^- `production`: .*/gm)).toEqual([
+      `- \`production\`: \`the webhook was switched off between ${at('12:00')} and ${at('12:30')}; afterwards: 1 object differed at ${at('12:32')}\`; see delivery/2.json, delivery/5.json`,
+      `- \`production\`: \`/ConfigMap/shop/a is missing; since ${at('12:10')}; until ${at('13:00')}\`; see delivery/4.json, delivery/7.json`,
+    ]);
   });
 });
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `countersign wait` with each of its sources, and the gates for Argo CD's syncs and the promotion of Rollouts.
+// `countersign wait` with each of its sources, the gates for Argo CD's syncs and the promotion of Rollouts, and drift.
 import { join } from 'node:path';
 import { must } from '../api.ts';
 import { expectSame } from '../checks/tally.ts';
@@ -7,6 +7,7 @@ import { startControlPlane } from '../control-plane.ts';
 import { installArgoCdDefinitions, installRolloutDefinition } from '../deliverers/argo-cd.ts';
 import type { PartSetting } from '../part.ts';
 import { syncs } from '../wait/argo-cd.ts';
+import { readinessAndDrift } from '../wait/drift.ts';
 import { reconciliations } from '../wait/flux.ts';
 import { receiver } from '../wait/receiver.ts';
 import { createUnsafeRollout, promotions } from '../wait/rollouts.ts';
@@ -24,7 +25,15 @@ export async function run(setting: PartSetting): Promise<void> {
     await createUnsafeRollout(access);
     const stage = await openStage(access, setting);
     try {
-      for (const checks of [statements, callers, receiver, reconciliations, syncs, promotions])
+      for (const checks of [
+        statements,
+        callers,
+        receiver,
+        reconciliations,
+        syncs,
+        promotions,
+        readinessAndDrift,
+      ])
         await checks(stage);
       await setting.tally.check('every block of the manual about wait has run', async () => {
         expectSame('unused blocks', stage.unused(), []);

@@ -55,6 +55,7 @@ export async function openStage(access: Access, setting: PartSetting): Promise<S
         parse(snippetOf('guides/delivery-tools.md#syncs-and-promotions-of-argo', 'rollouts-derived')),
         'derived',
       ),
+      ui: { jobs: [{ issuer: 'ci', subjects: ['shop'], environments: ['production'] }] },
       issuers: [
         { name: 'ci', issuer: ISSUER, audience: AUDIENCE, kind: 'gitlab', jwks: { file: '../jwks.json' } },
       ],

@@ -27,13 +27,64 @@ const statementOf = (type: keyof typeof DELIVERY_TYPES, predicate: object) => ({
   predicateType: DELIVERY_TYPES[type],
   predicate,
 });
-const APPLIED = statementOf('applied', { environment: 'production', time: time(20), status: 'complete' });
+const APPLIED = statementOf('applied', {
+  environment: 'production',
+  time: time(20),
+  status: 'complete',
+  completeAt: time(20),
+});
+const SCOPE = { environment: 'production', cluster: {}, time: time(20) };
+const BEGUN = {
+  id: '/ConfigMap/shop/a',
+  kind: 'changed',
+  since: time(10),
+  paths: [],
+  by: { user: 'bob', under: 'on-call' },
+};
+const DRIFT = statementOf('drift', {
+  ...SCOPE,
+  began: [BEGUN],
+  ended: [{ id: '/Service/shop/b', since: time(10) }],
+});
+const comparison = (result: string, counts: object, more: object = {}) =>
+  statementOf('comparison', {
+    ...SCOPE,
+    result,
+    drift: [],
+    unreadable: [],
+    counts: { objects: 2, drift: 0, unreadable: 0, secrets: 0, ...counts },
+    ...more,
+  });
 
 describe('the outcome of a delivery statement', () => {
   const events = [{ kind: 'started', how: 'applied', set: SET }, { kind: 'seen' }, { kind: 'seen' }, {}];
 
   it.each([
     [APPLIED, 'complete'],
+    [
+      statementOf('applied', { status: 'complete', counts: { unseen: 1 } }),
+      'complete, not confirmed (1 unseen)',
+    ],
+    [statementOf('applied', { status: 'admitted' }), 'admitted, not confirmed'],
+    [
+      statementOf('applied', {
+        status: 'complete',
+        completeAt: time(10),
+        readyAt: time(20),
+        counts: { unseen: 1, unconfirmed: 1 },
+      }),
+      'complete and ready (1 unconfirmed)',
+    ],
+    [DRIFT, 'began: /ConfigMap/shop/a (changed); ended: /Service/shop/b'],
+    [statementOf('drift', { ...SCOPE, began: [], ended: [] }), undefined],
+    [statementOf('drift', { ...SCOPE, began: [{ ...BEGUN, paths: [1] }], ended: [] }), undefined],
+    [comparison('same', { secrets: 1 }), 'nothing differed among 2 objects (1 Secret not read)'],
+    [
+      comparison('differs', { drift: 1 }, { gap: { from: time(10), to: time(20) } }),
+      `1 object differed, after the gap between ${time(10)} and ${time(20)}`,
+    ],
+    [comparison('unknown', { unreadable: 2 }), 'unknown: 2 resources could not be read'],
+    [comparison('fine', {}), undefined],
     [
       statementOf('applied', { status: 'partial', counts: { missing: 2, extra: 0 }, cluster: { uid: 'u' } }),
       'partial (2 missing), in cluster "u"',
@@ -70,6 +121,15 @@ describe('the outcome of a delivery statement', () => {
     ).toEqual([
       ...[`type ${DELIVERY_TYPES.applied}`, 'environment production', `artefact ${SET}`],
       ...['approval b', `set ${SET}`, 'retained always'],
+    ]);
+  });
+
+  it('is found by the objects whose drift it states', () => {
+    const { terms } = termsOf(Buffer.from(JSON.stringify(DRIFT)));
+    expect(terms.filter(({ name }) => name === 'artefact').map(({ value }) => value)).toEqual([
+      SET,
+      '/ConfigMap/shop/a',
+      '/Service/shop/b',
     ]);
   });
 

@@ -82,7 +82,12 @@ export function startOf(
 
 export const started = (...given: Parameters<typeof startOf>): Buffer => events(startOf(...given));
 
-export function applied({ set, record }: Checked, daysAgo: number, missing: readonly string[] = []): Buffer {
+export function applied(
+  { set, record }: Checked,
+  daysAgo: number,
+  missing: readonly string[] = [],
+  more?: Partial<AppliedPredicate>,
+): Buffer {
   const counts = { objects: 1, missing: missing.length, extra: 0, unseen: 0 };
   const status = missing.length === 0 ? 'complete' : 'partial';
   return Buffer.from(
@@ -95,6 +100,7 @@ export function applied({ set, record }: Checked, daysAgo: number, missing: read
       missing,
       extra: [],
       unseen: [],
+      ...(more ?? (status === 'complete' ? { completeAt: ago(daysAgo) } : {})),
     }),
   );
 }

@@ -14,6 +14,7 @@ import {
 } from '../../../reports/controls/assess.ts';
 import { type Counter, causesIn, emptyCounter, proofsIn } from '../../../reports/controls/counter.ts';
 import type { Framework } from '../../../reports/controls/framework.ts';
+import { gapLine } from '../../../reports/ledger/delivered.ts';
 import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
 import { positionPrefix } from '../../../reports/location.ts';
 import type { RuleMetadata } from '../../../reports/rules/known.ts';
@@ -100,10 +101,17 @@ export async function assessAll(
       `The list of exceptions may be incomplete: a record omits findings, or there are more than ${MOST_EXCEPTIONS.toLocaleString('en-US')}.`,
     );
   const sliceOf = slicer(assessed, options);
-  const gaps = assessed.gaps.flatMap(({ text, environments }) =>
-    environments
+  const gaps = assessed.gaps.flatMap((gap) =>
+    gap.environments
       .filter((environment) => sees(setting.scope, environment))
-      .map((environment): UsedException => ({ kind: 'coverage gap', environment, name: text, findings: 0 })),
+      .map(
+        (environment): UsedException => ({
+          kind: 'coverage gap',
+          environment,
+          name: gapLine(gap, environment),
+          findings: 0,
+        }),
+      ),
   );
   return {
     ...{ at: now.toISOString(), from: span.from.toISOString(), to: span.to.toISOString(), entries, edition },

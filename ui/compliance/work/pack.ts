@@ -8,7 +8,7 @@ import type { SigstoreBundle } from '../../../attest/index.ts';
 import { matchesGlob } from '../../../base/glob.ts';
 import { EngineError } from '../../../engine/index.ts';
 import { plural } from '../../../reports/html/report/words.ts';
-import type { ShownGap } from '../../../reports/ledger/delivered.ts';
+import { gapLine, type ShownGap } from '../../../reports/ledger/delivered.ts';
 import { type OnProgress, withLedger } from '../../../reports/ledger/scan.ts';
 import { trustForEnvironments } from '../../../reports/ledger/trust.ts';
 import { packEvidence } from '../../../reports/packs/evidence.ts';
@@ -113,7 +113,7 @@ export async function collectFiles(
   refuseHidden(made.gaps, setting);
   if (made.files.reduce((sum, { text }) => sum + text.length, 0) > bounds.bytes)
     throw tooLarge(`the files are larger than ${bounds.bytes >> 20} MiB`, order.kind);
-  for (const { text } of made.gaps) warnings.add(`Coverage gap: ${text}.`);
+  for (const gap of made.gaps) warnings.add(`Coverage gap: ${gapLine(gap)}.`);
   const failing = made.failing.map(({ decision }) => decision.id);
   return {
     facts: { ...made.counts, failing, warnings: [...warnings] },

@@ -23,6 +23,7 @@ import type {
   Overview,
 } from '../../../reports/summary/summary.ts';
 import { approversText, counted, needsText } from '../../../reports/summary/words.ts';
+import { stageText } from '../../changes/index.ts';
 import { ADDRESSES } from '../../site/index.ts';
 import { csvAddress, type OverviewRequest } from '../request.ts';
 import { deniedAddress, driftPart, environmentsTable } from '../tables/overview.ts';
@@ -125,7 +126,10 @@ const stalledPart = (
 /** The name of a change ends with its version. Versions stand at the right, so that the eye can compare environments. */
 function runningLine(environment: string, change: NamedChange): Html {
   const [, name = change.name, version] = /^(.+?) (\S+(?: and \d+ more)?)$/s.exec(change.name) ?? [];
-  const stage = change.stage === 'applied' ? undefined : html`<small>${change.stage}</small>`;
+  const stage =
+    change.stage === 'applied'
+      ? undefined
+      : html`<small>${change.stage === 'admitted' ? stageText(change.stage) : change.stage}</small>`;
   return html`${changeLink(environment, { ...change, name })}<span class="ov-version">${version}</span>${stage}`;
 }
 

@@ -15,6 +15,7 @@ import type {
 import { counted, namesText, needsText } from '../../../reports/summary/words.ts';
 import { waiverRequests } from '../../people/index.ts';
 import { ADDRESSES, type Site, sees } from '../../site/index.ts';
+import { driftAddress } from './drift.ts';
 import { NOT_ASKED } from './health.ts';
 import { filterOf, lastDays, type OverviewOptions, onlyEnvironment } from './options.ts';
 
@@ -81,10 +82,14 @@ const ofHealth = ({ checks }: Health): readonly Attention[] =>
       : [{ state: check.state, text: `${check.part}: ${check.text}`, href: HEALTH }],
   );
 
-const ofDrift = ({ name, drift }: EnvironmentState): readonly Attention[] =>
-  drift?.state === 'differs'
-    ? [{ state: 'warning', text: `In ${name}: ${drift.text}`, href: ADDRESSES.workloads(name) }]
-    : [];
+/** An item for drift. Unknown drift gets one only where a webhook has signed statements, because it should then know. */
+function ofDrift(environment: EnvironmentState): readonly Attention[] {
+  const { name, drift } = environment;
+  const isUnknown = drift?.state === 'unknown' && (drift.clusters ?? []).length > 0;
+  if (drift === undefined || (drift.state !== 'differs' && !isUnknown)) return [];
+  const text = `In ${name}: ${drift.text.replace(/^Drift/, 'drift')}`;
+  return [{ state: isUnknown ? 'unknown' : 'warning', text, href: driftAddress(environment) }];
+}
 
 /** An item for the blocked or unapplied changes. It ranks as "waiting", so that development cannot outrank an approval in production. */
 function ofStalled({ name, changes }: EnvironmentState, list: 'blocked' | 'unapplied'): readonly Attention[] {

@@ -11,12 +11,12 @@ import type {
   OverviewWithOrganisation,
 } from '../../../reports/summary/summary.ts';
 import { USUAL_LAG } from '../../changes/index.ts';
-import { driftOf } from '../../cluster/index.ts';
 import { exceptionsOf } from '../../people/index.ts';
 import { field, visibleEnvironments } from '../../records/index.ts';
 import type { Site } from '../../site/index.ts';
 import { attentionOf, headlineOf, missingSignaturesIn } from './attention.ts';
 import { openChangesReader } from './changes.ts';
+import { driftIn } from './drift.ts';
 import { withOwners } from './exceptions.ts';
 import { overviewHealthOf, truncationOf } from './health.ts';
 import { filterOf, lastDays, type OverviewOptions } from './options.ts';
@@ -39,7 +39,7 @@ export function openOverviews(site: Site): Overviews {
   async function overview(options: OverviewOptions): Promise<Overview> {
     const { scope, now, isAdministrator } = options;
     const lost = await truncationOf(site);
-    const unread = lost === undefined ? unreadIn(site) : [LOST];
+    const unread = unreadIn(site, lost);
     const troubles = new Set(unread);
     // Adds a sentence to `incomplete`; only administrators see its cause. A read that fails through `noting` gives undefined.
     const note = (text: string, why: string): undefined =>
@@ -50,7 +50,7 @@ export function openOverviews(site: Site): Overviews {
     const stateOf = async (name: string): Promise<EnvironmentState> => {
       const [result, drift] = await Promise.all([
         reader.read(name, options.isHurried === true).catch(noting(`The changes of ${name} cannot be read`)),
-        driftIn(site, name),
+        driftIn(site, name, { isHurried: options.isHurried === true, lost }),
       ]);
       if (result !== undefined && result.changes === undefined) troubles.add(STILL_READING);
       if (result?.readAt !== undefined) oldest = Math.min(oldest, result.readAt);
@@ -101,7 +101,9 @@ const STILL_READING =
 const LOST = 'Some records are missing from the ledger, so lists and counts are incomplete.';
 const STATEMENTS = 'Some signed statements cannot be read, so approvals and exceptions may be missing';
 
-function unreadIn({ records }: Site): readonly string[] {
+/** Why the index lacks records. @param lost the message of `truncationOf` */
+export function unreadIn({ records }: Site, lost: string | undefined): readonly string[] {
+  if (lost !== undefined) return [LOST];
   const { done, total, trouble } = records.progress();
   if (trouble !== undefined) return ['Some records cannot be read, so lists and counts are incomplete.'];
 
@@ -110,14 +112,4 @@ function unreadIn({ records }: Site): readonly string[] {
         `The ledger is still being read (${Math.floor((100 * done) / total)}%), so lists and counts are incomplete.`,
       ]
     : [];
-}
-
-async function driftIn(site: Site, environment: string): Promise<EnvironmentState['drift']> {
-  if (site.cluster === undefined) return undefined;
-  try {
-    const { state, text } = await driftOf(site, environment);
-    return { state, text };
-  } catch {
-    return { state: 'unknown', text: 'The cluster cannot be compared with the records.' };
-  }
 }

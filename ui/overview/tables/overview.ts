@@ -20,11 +20,12 @@ import type {
 import { approversText, needsText } from '../../../reports/summary/words.ts';
 import { DRIFT_MARKS } from '../../cluster/index.ts';
 import { ADDRESSES } from '../../site/index.ts';
+import { driftAddress } from '../summary/drift.ts';
 import { lastDays } from '../summary/options.ts';
 import { countCell, decisionsAddress, type LinkOptions, MARKS } from './cells.ts';
 
-export const driftPart = ({ name, drift }: EnvironmentState) =>
-  drift && mark(DRIFT_MARKS[drift.state], html`<a href="${ADDRESSES.workloads(name)}">${drift.text}</a>`);
+export const driftPart = (one: EnvironmentState) =>
+  one.drift && mark(DRIFT_MARKS[one.drift.state], html`<a href="${driftAddress(one)}">${one.drift.text}</a>`);
 
 export const deniedAddress = (environment: string, { now }: LinkOptions): string =>
   decisionsAddress({ environment, now }, { verdict: 'deny', ...lastDays(now, 7) });
