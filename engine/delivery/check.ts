@@ -66,7 +66,7 @@ function checkApproved(context: DeliveryContext): DeliveryVerdict {
   if (isReleaseSecret(request)) return checkReleaseSecret(context);
   if (request.operation === 'DELETE' || request.object === undefined) return checkDelete(context);
   const isReader = ({ value }: AdmittedObject): boolean =>
-    isReaderBinding(request.id, () => value, context.situation.account);
+    isReaderBinding(request.id, value, context.situation.account);
   if (isReader(request.object) && isReader(request.old ?? request.object))
     return { findings: [passed('reader', 'this RoleBinding only lets the webhook read objects back')] };
   return request.subResource === 'scale'

@@ -15,16 +15,10 @@ export const readerRoleOf = ({ name }: ServerAccount): string => `${name}-reader
 /**
  * Whether an object is a RoleBinding of that role to the webhook's account, and to nobody else.
  * @param id `<group>/<Kind>/<namespace>/<name>`
- * @param read returns the object; it is called only for a RoleBinding
  * @param account undefined if the server has no connection to its cluster
  */
-export function isReaderBinding(
-  id: string,
-  read: () => unknown,
-  account: ServerAccount | undefined,
-): boolean {
+export function isReaderBinding(id: string, object: unknown, account: ServerAccount | undefined): boolean {
   if (account === undefined || !id.startsWith('rbac.authorization.k8s.io/RoleBinding/')) return false;
-  const object = read();
   const subjects = listAt(object, 'subjects');
   return (
     textAt(object, 'roleRef', 'kind') === 'ClusterRole' &&

@@ -96,6 +96,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 8,
   }),
   cluster({
+    name: 'reading back, and drift',
+    parts: ['drift'],
+    about: [...DELIVERY, 'kube/watch.ts', 'test/cluster/drift'],
+    minutes: 6,
+  }),
+  cluster({
     name: 'from the pipeline to the cluster',
     parts: ['adopt', 'sources', 'wait'],
     about: [

@@ -5,9 +5,11 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { packEnvironmentRules } from '../../engine/evaluate/packed.ts';
-import { certificatesIn } from '../../webhook/server/connections/clients.ts';
+import { jobWarnings } from '../../webhook/api/warnings.ts';
+import { DEFAULT_LIMITS } from '../../webhook/http/limits.ts';
+import { certificatesIn, openClientGuard } from '../../webhook/server/connections/clients.ts';
+import { httpsServer, listen } from '../../webhook/server/connections/https.ts';
 import { openReaders } from '../../webhook/server/connections/readers.ts';
-import { jobWarnings } from '../../webhook/server/warnings.ts';
 import { openClientCa } from './client_certificates.ts';
 import { CA, reviewOf, start, stopAll, TLS } from './harness.ts';
 
@@ -74,6 +76,28 @@ it('--client-ca without names admits every certificate of the CA, but no resumed
     await ask(port, { agent }),
     await ask(port, { agent }),
   ]).toEqual(['200', NONE, NONE]);
+});
+
+it('a connection ends after a minute, so that its certificate is verified again', async () => {
+  const clients = { ca: own.ca, names: [] };
+  const state = { nowMs: 0, connections: 0 };
+  const mayAdmit = openClientGuard(
+    clients,
+    () => undefined,
+    () => state.nowMs,
+  );
+  const server = httpsServer({ ...TLS, clients }, DEFAULT_LIMITS)
+    .on('secureConnection', () => state.connections++)
+    .on('request', (request, response) => mayAdmit(request, response) && response.end('{}'));
+  const [port, agent] = [await listen(server, '127.0.0.1', 0), new Agent({ keepAlive: true, maxSockets: 1 })];
+  const counts: number[] = [];
+  for (state.nowMs of [0, 60_000, 60_001, 60_002]) {
+    await ask(port, { ...apiServer, agent });
+    counts.push(state.connections);
+  }
+  agent.destroy();
+  server.close();
+  expect(counts).toEqual([1, 1, 1, 2]);
 });
 
 it('a file of client CAs counts only if each certificate in it is intact', () => {

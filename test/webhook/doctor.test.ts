@@ -101,6 +101,17 @@ describe("doctor's check of the admission path", () => {
     expect((await probeWebhook({ ask }, WEBHOOK, 'default')).result).toBe(result);
   });
 
+  it('names the client certificate if the webhook refuses the API server', async () => {
+    const why =
+      'failed calling webhook "admit.countersign.dev": the server has asked for the client to provide credentials';
+    const text = `the API server did not answer "/": HTTP 500: ${JSON.stringify(why)}`;
+    const ask = () => Promise.reject(new ClusterError('CLUSTER_UNAVAILABLE', text));
+    expect(await probeWebhook({ ask }, WEBHOOK, 'default')).toMatchObject({
+      result: 'fail',
+      hint: expect.stringContaining('the API server must send a client certificate'),
+    });
+  });
+
   it('reports unknown for a dry run that another match condition may have let pass', async () => {
     const ask = async () => ({ status: 201, value: {}, bytes: new Uint8Array() });
     const webhook = { ...WEBHOOK, matchConditions: [{ name: 'never', expression: 'false' }] };

@@ -11,6 +11,7 @@ import { isAdmission } from '../admission/exchange.ts';
 import type { AdmissionSteps } from '../admission/handler.ts';
 import { type AppliedSettings, openAppliedEndpoint } from '../api/applied/endpoint.ts';
 import { type CheckService, openCheckEndpoint } from '../api/check/index.ts';
+import { jobWarnings } from '../api/warnings.ts';
 import { checkBounds, DEFAULT_LIMITS, type Limits } from '../http/limits.ts';
 import { handleClientErrors } from '../http/reply.ts';
 import { invalidityOf } from '../observability/certificates.ts';
@@ -25,7 +26,6 @@ import type { Readers } from './connections/readers.ts';
 import { trackTraffic } from './connections/traffic.ts';
 import { type MonitoringSettings, type ServerMonitor, startMonitoring } from './monitoring/monitoring.ts';
 import { createRoutes } from './routes.ts';
-import { jobWarnings } from './warnings.ts';
 
 /** A certificate with its key. `caCert` (PEM, one or more CAs) is for readiness, and for the metric about its expiry. */
 type ServedIdentity = TlsIdentity & { readonly caCert?: string };
@@ -116,7 +116,10 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   // Only a server that has loaded a Project has rules for callers.
   const projectFailure = (): string | undefined => o.checks?.callerRules() && refreshFailure;
   const warnings = jobWarnings(projectFailure, () => o.staleSource?.());
-  gauges.publish('project_load_failed', () => Number(projectFailure() !== undefined));
+  gauges.publish(
+    'project_load_failed',
+    () => o.checks?.callerRules() && Number(refreshFailure !== undefined),
+  );
   let monitoring: ServerMonitor | undefined;
   // The reasons why `/readyz` fails, apart from the probes of the storage (`troubles`). Those count only while the replica is withdrawn.
   const notStarted = (): readonly string[] => [

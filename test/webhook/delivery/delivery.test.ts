@@ -3,6 +3,8 @@
 import './steps.ts';
 import './time.ts';
 import './ledger.ts';
+import './read_back.ts';
+import './drift.ts';
 import './widening.ts';
 import './signed_deletes.ts';
 import './charts.ts';

@@ -16,9 +16,9 @@ import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
 import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
-import type { JobWarnings } from '../../server/warnings.ts';
 import { type CallerRules, requestedEnvironment, verifyCaller } from '../check/caller.ts';
 import { httpStatusOf } from '../check/endpoint.ts';
+import type { JobWarnings } from '../warnings.ts';
 import { openAppliedThread } from './thread.ts';
 
 /** The ledger to search, and the client of the API server if the server has one. */

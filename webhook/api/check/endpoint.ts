@@ -13,7 +13,7 @@ import type { Limits } from '../../http/limits.ts';
 import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
 import type { Metrics } from '../../observability/metrics.ts';
-import type { JobWarnings } from '../../server/warnings.ts';
+import type { JobWarnings } from '../warnings.ts';
 import {
   type Caller,
   type CallerRules,
