@@ -139,7 +139,7 @@ describe('the start of a set', () => {
     await world.publish([web(), POLICY], { application: 'adopted' });
     await world.tend();
     world.pass(9);
-    expect([rulesOf(await world.apply(web())), world.reports()]).toEqual([['approved'], [['complete']]]);
+    expect([rulesOf(await world.apply(web())), world.reports()]).toEqual([['approved'], [['admitted']]]);
   });
 
   it('is not reported as an admission for an adopted set', async () => {
@@ -496,7 +496,7 @@ describe('the applied/v1 statement', () => {
     expect(world.reports()).toEqual([]);
     await world.apply(POLICY);
     for (const replica of [world, world, await world.replica()]) await replica.tend();
-    expect(world.reports()).toEqual([['complete']]);
+    expect(world.reports()).toEqual([['admitted']]);
   });
 
   it('says partial for a set without its NetworkPolicy, and complete when that follows', async () => {
@@ -509,7 +509,7 @@ describe('the applied/v1 statement', () => {
     await world.tend();
     await world.apply(POLICY);
     await world.tend();
-    expect(world.reports()).toEqual([['partial', POLICY_ID], ['complete']]);
+    expect(world.reports()).toEqual([['partial', POLICY_ID], ['admitted']]);
   });
 
   it('says extra while a dropped object is still there', async () => {
@@ -520,7 +520,7 @@ describe('the applied/v1 statement', () => {
     await world.tend();
     await world.remove(POLICY);
     await world.tend();
-    expect(world.reports()).toEqual([['extra', POLICY_ID], ['complete']]);
+    expect(world.reports()).toEqual([['extra', POLICY_ID], ['admitted']]);
   });
 
   it('counts an unchanged object that the deliverer does not send again', async () => {
@@ -529,7 +529,7 @@ describe('the applied/v1 statement', () => {
     await world.publish([web('2'), POLICY]);
     await world.apply(web('2'));
     await world.tend();
-    expect(world.reports()).toEqual([['complete']]);
+    expect(world.reports()).toEqual([['admitted']]);
   });
 
   it('does not count an object that was changed during a break-glass', async () => {
@@ -550,7 +550,7 @@ describe('the applied/v1 statement', () => {
     await world.apply(job());
     await world.remove(job());
     await world.tend();
-    expect(world.reports()).toEqual([['complete']]);
+    expect(world.reports()).toEqual([['admitted']]);
   });
 
   it('adds up the objects that several replicas have admitted', async () => {
@@ -561,7 +561,7 @@ describe('the applied/v1 statement', () => {
     await other.apply(POLICY);
     await other.tend();
     await world.tend();
-    expect(world.reports()).toEqual([['complete']]);
+    expect(world.reports()).toEqual([['admitted']]);
   });
 
   it('is written again after a rollback', async () => {
@@ -572,6 +572,6 @@ describe('the applied/v1 statement', () => {
     }
     await world.apply(web('1'), { user: 'gitops' });
     await world.tend();
-    expect(world.reports()).toEqual([['complete'], ['complete'], ['complete']]);
+    expect(world.reports()).toEqual([['admitted'], ['admitted'], ['admitted']]);
   });
 });

@@ -5,16 +5,20 @@ import type { Environment, Project } from '../../../engine/config/project.ts';
 import { derive, type StoredObjects } from '../../../engine/delivery/actor/derive/index.ts';
 import type { Order } from '../../../engine/delivery/bundle/set.ts';
 import { expectObjects } from '../../../engine/delivery/compare/index.ts';
+import { type Inspection, isSecretId } from '../../../engine/delivery/drift/index.ts';
 import type { Delivery } from '../../../engine/delivery/outcome.ts';
 import type { Situation } from '../../../engine/delivery/situation.ts';
 import { APPLIED_TYPE } from '../../../engine/delivery/timeline/applied.ts';
 import { heldSetsOf } from '../../../engine/delivery/timeline/removals.ts';
+import { storedEvent } from '../../../engine/delivery/timeline/starts.ts';
 import { readEvents } from '../../../engine/delivery/timeline/statements.ts';
+import { isInForce, openDrift } from '../../../engine/delivery/timeline/timeline.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { findInstallation } from '../../../project/installation.ts';
 import { type Derivations, openDerivation } from '../../../webhook/admission/owners/index.ts';
 import { parseReview } from '../../../webhook/admission/review.ts';
 import { openCatalogues } from '../../../webhook/delivery/catalogues.ts';
+import { openDriftReporter } from '../../../webhook/delivery/cluster/drift.ts';
 import { checkAdmissionDelivery } from '../../../webhook/delivery/deliver.ts';
 import { openTimelineJournal } from '../../../webhook/delivery/journal.ts';
 import { openTimekeeper } from '../../../webhook/delivery/timekeeper.ts';
@@ -25,6 +29,7 @@ import {
   openApprover,
   PRODUCTION,
 } from '../../engine/delivery/bundle/approved.ts';
+import { idOfStored, viewOf } from './view.ts';
 
 type ApprovedSet = NonNullable<Awaited<ReturnType<typeof approver.verify>>>;
 
@@ -47,6 +52,8 @@ export interface Asking {
   readonly dryRun?: boolean;
   /** Set if the request goes through although it is denied, as during a break-glass. */
   readonly isForced?: boolean;
+  /** Set if the API server refuses the write after the webhook has allowed it, as for a quota. */
+  readonly isRefused?: boolean;
 }
 
 /** What a world starts with. */
@@ -55,6 +62,8 @@ export interface WorldOptions {
   readonly project?: Partial<Project>;
   /** The objects that the webhook reads in order to check a derived write. Without them, it has no connection. */
   readonly owners?: StoredObjects;
+  /** Whether the webhook reads the stored objects back. */
+  readonly readsCluster?: boolean;
 }
 
 const derivationWith = (owners: StoredObjects | undefined): Pick<Derivations, 'evaluate'> =>
@@ -101,6 +110,8 @@ export async function openWorld(options: WorldOptions = {}) {
     stored: new Map<string, object>(),
     ledger: [] as string[],
     isLedgerDown: false,
+    /** The kinds that the webhook may not read. */
+    forbidden: new Set<string>(),
     server: noServerFacts(),
   };
   const now = (): Date => world.time;
@@ -110,6 +121,11 @@ export async function openWorld(options: WorldOptions = {}) {
   const refuseIfDown = (): void => {
     if (world.isLedgerDown) throw new Error('the ledger is down');
   };
+
+  const inspect = (situation: Situation): Inspection => ({
+    ...{ situation, project, definitions: undefined, cluster: viewOf(world.stored, world.forbidden) },
+    ...{ needsRecord: () => true, isBuiltIn: () => false },
+  });
 
   /** Starts a replica, in the cluster with this uid. */
   async function replica(uid = UID) {
@@ -133,6 +149,7 @@ export async function openWorld(options: WorldOptions = {}) {
       catalogues,
       cluster: () => ({ uid }),
       server: () => world.server,
+      inspect: options.readsCluster ? inspect : undefined,
       record,
       share,
       log,
@@ -146,11 +163,23 @@ export async function openWorld(options: WorldOptions = {}) {
       ...{ sourcesAge: () => 'read 1 s ago', kindOf: () => undefined, place: async () => undefined },
     };
 
+    const inspection = (): Inspection => inspect(timekeeper.situationOf(environment, protection));
+    const storedIds = (): readonly string[] => [...world.stored.values()].map(idOfStored);
+    const drift = openDriftReporter({ record, onReported: () => undefined, settleMs: 0 });
+
+    /** Does what the server does when a watch has brought an object. */
+    async function startAnnounced(): Promise<void> {
+      if (!options.readsCluster) return;
+      for (const event of storedIds().flatMap((id) => storedEvent(id, inspection()) ?? []))
+        timekeeper.note(environment, event);
+      await timekeeper.startAnnounced(environment, protection);
+    }
+
     /** Sends a request, and returns a function that ends it as the server would. */
     async function begin(
       thing: Thing,
       request: object,
-      { user = 'ci', dryRun = false, isForced = false }: Asking,
+      { user = 'ci', dryRun = false, isForced = false, isRefused = false }: Asking,
     ) {
       const [group = '', version = ''] = thing.apiVersion.includes('/')
         ? thing.apiVersion.split('/')
@@ -172,7 +201,8 @@ export async function openWorld(options: WorldOptions = {}) {
       return async (store: () => void): Promise<Delivery> => {
         if (isForced || delivered.delivery.findings.every(({ result }) => result !== 'fail')) {
           await delivered.onAllowed?.();
-          if (!dryRun) store();
+          if (!dryRun && !isRefused) store();
+          await startAnnounced();
         }
         return delivered.delivery;
       };
@@ -200,6 +230,25 @@ export async function openWorld(options: WorldOptions = {}) {
       },
       send: async (thing: Thing, request: object, asking: Asking = {}) =>
         (await begin(thing, request, asking))(() => undefined),
+      inForce: (): readonly string[] => {
+        const { timeline } = inspection().situation;
+        return [...timeline.started.keys()].filter((set) => isInForce(timeline, set));
+      },
+      /** Runs one turn and compares everything. Returns the open drift, each as its kind, id, paths and person. */
+      async drift(): Promise<readonly string[]> {
+        await journal.catchUp();
+        await timekeeper.advance(environment, protection, () => true);
+        const { timeline } = inspection().situation;
+        const ids = [...timeline.claims.keys(), ...storedIds(), ...timeline.drift.keys()];
+        await drift.report(
+          ids.filter((id) => !isSecretId(id)),
+          inspection(),
+          timekeeper.timelineIdOf(environment),
+        );
+        return openDrift(timeline).map(({ kind, id, paths, by }) =>
+          [kind, id, ...paths, ...(by === undefined ? [] : [by.user, by.under])].join(' '),
+        );
+      },
       /** One turn of the server's loop. */
       tend: async (): Promise<void> => {
         await journal.catchUp();
