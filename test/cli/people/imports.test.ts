@@ -107,6 +107,8 @@ describe('approvals import', () => {
           environment: 'production',
           role: 'security',
           projectDigest: { sha256: expect.any(String) },
+          settingsDigest: { sha256: expect.any(String) },
+          policiesDigest: { sha256: expect.any(String) },
           time: '2026-11-24T12:00:00.000Z',
           expires: '2026-11-24T16:00:00.000Z',
           imported: {

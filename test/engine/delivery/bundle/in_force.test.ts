@@ -124,7 +124,10 @@ describe('a server', () => {
     ...more,
   });
   const OF_RECORD = { digests: [PROJECT, SETTINGS], policies: [OWN] };
-  const after = (...loads: Load[]): Overrides => ({ loads: new Map([['production', loads]]), now: later(2) });
+  const having = (...loads: Load[]): Overrides => ({
+    loads: new Map([['production', loads]]),
+    now: later(2),
+  });
 
   it.each([
     ['loaded its own before the record was made', [load(-1)], OUT_OF_DATE],
@@ -132,12 +135,15 @@ describe('a server', () => {
     ['had the version of the record before its own', [load(-1, OF_RECORD), load(1)], ''],
     ['started after the record was made', [load(1)], ''],
   ])('says who is out of date if it %s', async (_, loads, advice) => {
-    expect((await refusalOf({ ...after(...loads), project: HERE }))?.message).toBe(OTHER_SETTINGS + advice);
-    expect((await refusalOf({ ...after(...loads), ...NEW_POLICY }))?.message).toBe(OTHER_POLICY + advice);
+    expect((await refusalOf({ ...having(...loads), project: HERE }))?.message).toBe(OTHER_SETTINGS + advice);
+    expect((await refusalOf({ ...having(...loads), ...NEW_POLICY }))?.message).toBe(OTHER_POLICY + advice);
   });
 
   it('says how to reload if it restarted with a file that is older than the record', async () => {
-    const refusal = await refusalOf({ ...after(load(1, { writtenMs: later(-1).getTime() })), project: HERE });
+    const refusal = await refusalOf({
+      ...having(load(1, { writtenMs: later(-1).getTime() })),
+      project: HERE,
+    });
     expect(refusal?.remedy?.split('; only if the server is up to date: ')).toEqual([
       RELOAD_PROJECT,
       expect.stringMatching(/^approve and check the change again/),
@@ -146,8 +152,8 @@ describe('a server', () => {
 
   it('says that it is out of date if it lacks the key of a newer record, or the role of an approver', async () => {
     for (const project of [{ ...ELSEWHERE, trust: {} }, peopleWith({ groups: [] })]) {
-      expect((await refusalOf({ ...after(load(-1)), project }))?.message).toContain(OUT_OF_DATE);
-      expect((await refusalOf({ ...after(load(1)), project }))?.message).not.toContain(OUT_OF_DATE);
+      expect((await refusalOf({ ...having(load(-1)), project }))?.message).toContain(OUT_OF_DATE);
+      expect((await refusalOf({ ...having(load(1)), project }))?.message).not.toContain(OUT_OF_DATE);
     }
   });
 
