@@ -58,13 +58,17 @@ export function announcedStarts(inspection: Inspection, withinMs?: number): read
       const then: Situation = { ...situation, now: new Date(time) };
       const mayStart = (id: string | undefined): boolean =>
         ['start', 'rollback'].includes(validityOf(set, id, then, { mayRollBack: how === 'rolled-back' }).is);
+      // A hook runs before the other objects, and may fail. The earlier set must then stay in force, because nothing of it has changed.
       const changed = changedBy(set, situation);
+      const lasting = changed.filter((id) => !isHookOf(set, id));
       const isProof = (id: string): boolean =>
         timeline.seen.get(id)?.digest === (wantedBy(set, id) ?? GONE) &&
         // Without the right to read, the order of sets is kept by admissions. The set then never becomes complete.
         (isConfirmed(id, set, inspection) || inspection.cluster.read(id) === 'forbidden') &&
         mayStart(wantedBy(set, id) === undefined ? undefined : id);
-      const isDue = changed.some(isProof) || (mayStart(undefined) && isWhole(set, inspection));
+      const isDue =
+        (lasting.length > 0 ? lasting : changed).some(isProof) ||
+        (mayStart(undefined) && isWhole(set, inspection));
       return isDue ? [{ set, how }] : [];
     });
 }
@@ -102,6 +106,9 @@ export function readBackEvents({ set, how }: DueStart, inspection: Inspection): 
     ...startEvents(set, how, inspection.situation),
   ];
 }
+
+const isHookOf = ({ objects }: ApprovedSet, id: string): boolean =>
+  [objects.get(id) ?? []].flat().some(isHook);
 
 /** The objects that a set would change, add, delete or drop. */
 const changedBy = (set: ApprovedSet, situation: Situation): readonly string[] => [

@@ -47,6 +47,18 @@ describe('the start of a set on a server that reads its cluster', () => {
     expect([world.inForce(), rulesOf(await world.apply(web('1')))]).toEqual([[second.digest], ['record']]);
   });
 
+  it('does not follow from a hook, unless the set changes nothing else', async () => {
+    const world = await open();
+    const first = await world.deploy([web('1'), job('1', HOOK)]);
+    await world.publish([web('2'), job('2', HOOK)]);
+    await world.remove(job('1', HOOK));
+    await world.apply(job('2', HOOK));
+    expect([await world.drift(), world.inForce()]).toEqual([[], [first.digest]]);
+    await world.remove(job('2', HOOK));
+    const third = await world.deploy([web('1'), job('3', HOOK)]);
+    expect(world.inForce()).toEqual([third.digest]);
+  });
+
   it('follows from a stored deletion of a dropped object', async () => {
     const world = await open();
     await world.deploy([web('1'), POLICY]);
