@@ -5,6 +5,7 @@ import { field } from '../api.ts';
 import { expectParts } from '../checks/tally.ts';
 import { waitForRecord } from '../healing/scene.ts';
 import { podsOf } from '../workloads.ts';
+import { objectsWith } from './objects.ts';
 import type { Shift } from './shift.ts';
 
 const DEBUG_IMAGE = `registry.example/debug@sha256:${'b'.repeat(64)}`;
@@ -170,6 +171,13 @@ export async function doActs(shift: Shift): Promise<void> {
   await tally.check('each act can be undone, which ends its drift', async () => {
     for (const { undo } of acts) await allowed('ann', undo);
     for (const { id } of acts) await waitForDrift(id);
+  });
+  await tally.check('the drift of an act also ends when the new state is approved', async () => {
+    const id = 'apps/Deployment/shop/api';
+    await allowed('ann', 'scale deployment/api --replicas=0');
+    await waitForDrift(id, { user: 'ann', under: 'on-call' });
+    await shift.deliver(objectsWith(0));
+    await waitForDrift(id);
   });
   await tally.check('doctor lists the people on call', async () => {
     const printed = await scene.office.must('doctor', '--kubeconfig', shift.access.kubeconfig).catch(String);

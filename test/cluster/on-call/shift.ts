@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs kubectl as the people of a night shift, and reads the drift that they cause from the ledger.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type Access, elements, field, kubectl } from '../api.ts';
 import { readRecords } from '../checks/records.ts';
@@ -40,6 +42,25 @@ export function openShift(setting: Setting) {
   }
   return {
     ...{ ...setting, run },
+    /** Has objects approved, applies them, and waits until their set is complete. */
+    async deliver(items: readonly object[]): Promise<void> {
+      const { office, settings } = scene;
+      const file = join(office.folder, 'work', 'objects.json');
+      writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+      const { bundle } = await scene.release([file], { flags: ['--namespace', 'shop'] });
+      const { code, stderr } = await run('eve', `apply -f ${file}`);
+      expectSame(`exit code of apply (${stderr})`, code, 0);
+      await office.must(
+        'wait',
+        bundle,
+        '--env',
+        'production',
+        '--state',
+        settings.state,
+        '--trust',
+        join(settings.state, 'trust.json'),
+      );
+    },
     async allowed(user: User, command: string): Promise<void> {
       const { code, stderr } = await run(user, command);
       expectSame(`exit code of ${command} (${stderr})`, code, 0);

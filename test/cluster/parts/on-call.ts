@@ -5,38 +5,15 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { field, must } from '../api.ts';
 import { startScene } from '../delivery/scene.ts';
-import { baseline, cronJob, pod, STDIN_RULE, workload } from '../healing/objects.ts';
+import { baseline, pod, STDIN_RULE } from '../healing/objects.ts';
 import { doActs, refuseOthers } from '../on-call/acts.ts';
 import { breakGlassForOne } from '../on-call/glass.ts';
+import { objectsWith, ROLLOUTS } from '../on-call/objects.ts';
 import { openShift } from '../on-call/shift.ts';
 import type { PartSetting } from '../part.ts';
 import { snippetOf } from '../script.ts';
 import { startWholeCluster } from '../whole.ts';
 import { createNamespace, waitUntilReady } from '../workloads.ts';
-
-const ROLLOUTS = {
-  metadata: { name: 'rollouts.argoproj.io' },
-  spec: {
-    ...{ group: 'argoproj.io', scope: 'Namespaced', names: { plural: 'rollouts', kind: 'Rollout' } },
-    versions: [
-      {
-        ...{ name: 'v1alpha1', served: true, storage: true },
-        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
-      },
-    ],
-  },
-};
-
-const yearly = (name: string): object => {
-  const made = cronJob(name, []);
-  return { ...made, spec: { schedule: '0 3 29 2 *', jobTemplate: field(made, 'spec', 'jobTemplate') } };
-};
-
-const OBJECTS = [
-  ...['web', 'api', 'queue', 'search', 'fix'].map((name) => workload('Deployment', name, [])),
-  ...['report', 'backup'].map(yearly),
-  { ...workload('Deployment', 'canary', []), apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout' },
-];
 
 export async function run({ programs, directory, tally }: PartSetting): Promise<void> {
   const stops: (() => unknown)[] = [];
@@ -69,20 +46,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
     });
     stops.push(scene.stop);
     const shift = openShift({ tally, access, scene });
-    const file = join(directory, 'objects.json');
-    writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items: OBJECTS }));
-    const { bundle } = await scene.release([file], { flags: ['--namespace', 'shop'] });
-    await shift.allowed('eve', `apply -f ${file}`);
-    await scene.office.must(
-      'wait',
-      bundle,
-      '--env',
-      'production',
-      '--state',
-      scene.settings.state,
-      '--trust',
-      join(scene.settings.state, 'trust.json'),
-    );
+    await shift.deliver(objectsWith(1));
     for (const name of ['web', 'search'])
       await waitUntilReady(access, { kind: 'Deployment', namespace: 'shop', name });
     await refuseOthers(shift);
