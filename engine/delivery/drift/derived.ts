@@ -65,7 +65,7 @@ function makerOf(id: string, object: Fields, inspection: Inspection): readonly s
     owner?.kind === 'Node' &&
     textAt(object, 'metadata', 'annotations', 'kubernetes.io/config.mirror') !== undefined;
   const isBuiltIn = types.length === 0 && inspection.isBuiltIn(object);
-  if (isOperators || isMirror || isBuiltIn || isReaderBinding(id, () => object, inspection.situation.account))
+  if (isOperators || isMirror || isBuiltIn || isReaderBinding(id, object, inspection.situation.account))
     return ['declared', '', '', ...debugging];
   const ownerKind = owner && `${groupOf(owner.apiVersion)}/${owner.kind}`;
   return owner !== undefined && OWNERS[`${group}/${kind}`]?.includes(ownerKind ?? '') === true
