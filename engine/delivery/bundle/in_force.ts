@@ -51,13 +51,12 @@ export function inForceRefusal(decided: DecisionPredicate, inForce: InForce): Re
   const differences = [ofProject, ofPolicies].flatMap((one) =>
     one === undefined || graced.includes(one.graceFor) ? [] : [one],
   );
-  if (differences.length === 0) return undefined;
+  const each = [ofProject, ofPolicies].flatMap((one) => one?.graceFor ?? []);
+  // The line of a denial has room for only one entry, so one digest stands for both differences.
+  const both = each.length > 1 ? [digestOfAll(each)] : each;
+  if (differences.length === 0 || both.some((digest) => graced.includes(digest))) return undefined;
   // Adding a grace changes the Project, so a record that binds the whole Project always needs one for that too.
-  const digests = [
-    ...(decided.settingsDigest === undefined ? [project] : []),
-    ...(ofProject === undefined ? [] : [ofProject.graceFor]),
-    ...(ofPolicies === undefined ? [] : [ofPolicies.graceFor]),
-  ];
+  const digests = decided.settingsDigest === undefined ? [project, ...each] : both;
   const until = new Date(now.getTime() + DAY_MS).toISOString().slice(0, 10);
   const entries = [...new Set(digests)].map((digest) => `{digest: "sha256:${digest}", until: "${until}"}`);
   const refusal = {
@@ -90,16 +89,17 @@ function projectDifference(
   { project, loads }: InForce,
 ): Difference | undefined {
   const difference = (text: string, graceFor: string): Difference => ({
-    text: `under another Project (sha256:${digest})${text}`,
+    text: `under another Project${text}`,
     graceFor,
     isServerBehind: isServerBehind(decided, loads, ({ digests }) => digests.includes(graceFor), sinceWritten),
   });
   const settings = decided.settingsDigest?.sha256;
-  if (settings === undefined) return digest === project.digest ? undefined : difference('', digest);
+  if (settings === undefined)
+    return digest === project.digest ? undefined : difference(` (sha256:${digest})`, digest);
   const isSame = hasSameSettings(decided, project) || graced.includes(settings);
   if (!hasSameApprovers(decided, project))
     return difference(isSame ? ', in which an approver has other keys or logins' : '', digest);
-  return isSame ? undefined : difference(' with other settings for its environment', settings);
+  return isSame ? undefined : difference(' with other settings', settings);
 }
 
 /** How the record's policies differ. It may have more policies, but its approvals must be bound to exactly those of the Project. */

@@ -35,8 +35,8 @@ const OWN = { ...POLICY, isOwn: true } as const;
 const ELSEWHERE = { digest: hex('b') };
 const HERE = { ...ELSEWHERE, settingsDigests: { production: hex('d') } };
 const NEW_POLICY = { policies: new Map([['production', [{ ...OWN, digest: hex('9') }]]]) };
-const OTHER = `it was decided under another Project (sha256:${PROJECT})`;
-const OTHER_SETTINGS = `${OTHER} with other settings for its environment`;
+const OTHER = 'it was decided under another Project';
+const OTHER_SETTINGS = `${OTHER} with other settings`;
 const OTHER_POLICY = 'it was decided without the current version of policy "baseline"';
 
 async function refusalOf(overrides: Overrides, made = good) {
@@ -79,6 +79,12 @@ describe('a record that binds its environment', () => {
     expect(await refusalOf({ ...NEW_POLICY, project: graced(ELSEWHERE, refusal?.remedy) })).toBeUndefined();
   });
 
+  it('needs one grace if both its settings and its policies differ', async () => {
+    const { remedy } = (await refusalOf({ ...NEW_POLICY, project: HERE })) ?? {};
+    expect(remedy?.match(/digest:/g)).toHaveLength(1);
+    expect(await refusalOf({ ...NEW_POLICY, project: graced(HERE, remedy) })).toBeUndefined();
+  });
+
   it('is refused if its check knew an approver by other keys or logins', async () => {
     const identities = [{ issuer: 'https://login.example', subject: '8f2c' }];
     for (const carol of [{ identities }, { keys: ['carol'] }, undefined])
@@ -108,7 +114,7 @@ describe('a record that binds its environment', () => {
   it('binds the whole Project if one of its approvals does', async () => {
     const made = await bound(undefined, BINDING);
     expect(await refusalOf({}, made)).toBeUndefined();
-    expect((await refusalOf({ project: ELSEWHERE }, made))?.message).toBe(OTHER);
+    expect((await refusalOf({ project: ELSEWHERE }, made))?.message).toBe(`${OTHER} (sha256:${PROJECT})`);
   });
 });
 
