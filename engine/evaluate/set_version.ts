@@ -4,6 +4,7 @@
 import { type ApprovalRequirement, countApprovals } from '../approvals/approval.ts';
 import { objectsDigest } from '../approvals/outline.ts';
 import { rejectionsOfSet } from '../approvals/rejection.ts';
+import { digestOfAll } from '../config/binding.ts';
 import { headingOf } from '../record/listing.ts';
 import { listSet, type ObjectSet, setOfEntries } from '../record/set.ts';
 import type { Change } from './change.ts';
@@ -33,7 +34,7 @@ interface Candidate {
  */
 export function withSetVersion(
   change: Change,
-  { standing, environment }: Pick<EnvironmentRules, 'standing' | 'environment'>,
+  { standing, environment, binding }: Pick<EnvironmentRules, 'standing' | 'environment' | 'binding'>,
   options: SetVersionOptions,
 ): Change {
   const { stated, isRequired, removalsOf, time } = options;
@@ -51,7 +52,12 @@ export function withSetVersion(
   const isFirstDefault = removalsOf === undefined && approved.length === 0;
   const usable = isRequired ? seconds : isFirstDefault ? [first, ...seconds] : [...seconds, first];
   const rejected = [first, ...seconds].find(({ set }) => rejectionsOfSet(duty, set.digest).length > 0);
-  const context = { environment: environment?.name ?? '', time, origin: change.asked ?? { authors: [] } };
+  const context = {
+    environment: environment?.name ?? '',
+    time,
+    origin: change.asked ?? { authors: [] },
+    policiesDigest: binding && digestOfAll(binding.policies),
+  };
   const scores = usable.map(({ set }) =>
     duty === undefined ? 0 : countedOf(duty, { ...context, setDigest: set.digest }),
   );

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Approvers sign the deletes, the application and the revision of a change that is requested from the server.
+import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { call, must } from '../api.ts';
@@ -9,7 +10,6 @@ import { startScene } from '../delivery/scene.ts';
 import { PATIENCE } from '../healing/scene.ts';
 import type { PartSetting } from '../part.ts';
 import { waitFor } from '../process.ts';
-import { createNamespace } from '../workloads.ts';
 
 const MAPS = '/api/v1/namespaces/shop/configmaps';
 const ENVIRONMENT = { callers: 'any', requester: 'asserted' };
@@ -23,8 +23,11 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   const plane = await startControlPlane(programs, join(directory, 'cluster'));
   try {
     const { access } = plane;
-    await createNamespace(access, 'shop');
-    const scene = await startScene(access, directory, { environment: ENVIRONMENT });
+    await must(access, 'POST', '/api/v1/namespaces', { metadata: { name: 'shop' } });
+    const scene = await startScene(access, directory, {
+      environment: ENVIRONMENT,
+      flags: ['--refresh', '10'],
+    });
     const { office, settings, serve, logged } = scene;
     const [file, record, bundle] = [
       join(directory, 'web.json'),
@@ -34,7 +37,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
     const outputOf = (command: Promise<string>): Promise<string> =>
       command.catch((error: unknown) => String(error));
     const until = (what: string, probe: () => Promise<boolean>) =>
-      waitFor(what, async () => (await probe()) || undefined, PATIENCE);
+      waitFor(what, async () => (await probe()) || undefined, { ...PATIENCE, patienceMs: 45_000 });
     const deletion = (name: string) => call(access, 'DELETE', `${MAPS}/${name}?dryRun=All`);
     const mayDelete = async (name: string): Promise<boolean> => (await deletion(name)).status === 200;
     const started = (set: string) => logged('"status":"started"', set);
@@ -72,8 +75,18 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
       for (const person of ['bob', 'carol'] as const) await office.sign(person, ['approve', file, ...flags]);
     };
 
+    // The Project must trust the records that the server signs.
+    const { trust: own } = JSON.parse(readFileSync(office.projectFile, 'utf8'));
+    const served = JSON.parse(readFileSync(join(settings.state, 'trust.json'), 'utf8'));
+    const project = { trust: { keys: [...own.keys, ...served.keys], logs: [...own.logs, ...served.logs] } };
+    office.write({ environment: ENVIRONMENT, project });
+
     const all = [config('web'), config('old'), config('policy')];
     const first = await scene.release(all, { checkFlags: WEB });
+    await until(
+      'the webhook trusts the set',
+      async () => (await call(access, 'POST', `${MAPS}?dryRun=All`, config('web'))).status === 201,
+    );
     for (const object of all) await must(access, 'POST', MAPS, object);
     await started(first.set);
 
@@ -94,7 +107,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
     await tally.check(
       'a requested change lists what it removes, and its approvals hold for no other application or revision',
       async () => {
-        write(config('web', '2'), config('policy'));
+        write(config('web', '2'), config('policy'), config('added'));
         expectParts('output', await request(...WEB, '--revision', 'v2'), [
           'the change removes /ConfigMap/shop/old',
           '0 of 2 approvals',
@@ -112,14 +125,13 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
     await tally.check(
       'only the signed deletes are admitted, and a signed rollback deletes what the set added',
       async () => {
-        expectSame('before the approval', await mayDelete('old'), false);
-        const second = await scene.release([config('web', '2'), config('added')], {
-          flags: WEB,
-          deletes: [config('old')],
-        });
+        expectSame('before it is published', await mayDelete('old'), false);
+        expectSame('allowed', await isAllowed(...WEB), true);
+        await office.must('publish', bundle);
+        await until('the webhook knows the set', () => mayDelete('old'));
         await must(access, 'PUT', `${MAPS}/web`, config('web', '2'));
         await must(access, 'POST', MAPS, config('added'));
-        await started(second.set);
+        await started(hash('sha256', readFileSync(join(bundle, 'set.txt'))));
         await must(access, 'DELETE', `${MAPS}/old`);
         expectParts('denial', (await deletion('policy')).message, [
           'delivery.delete',
@@ -143,7 +155,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
       'implicitDeletes: deny refuses a new set of version 1, and leaves the one in force',
       async () => {
         const waiting = await scene.release([config('late')]);
-        office.write({ environment: { ...ENVIRONMENT, implicitDeletes: 'deny' } });
+        office.write({ environment: { ...ENVIRONMENT, implicitDeletes: 'deny' }, project });
         const refusal = 'has implicitDeletes: deny';
         const create = (name: string) => call(access, 'POST', `${MAPS}?dryRun=All`, config(name));
         await until('the webhook refuses the set', async () =>
@@ -158,6 +170,17 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
         expectSame('the set in force admits its object, which exists', (await create('old')).status, 409);
         await scene.release([config('late')], { flags: ['--application', 'late'] });
         expectSame('version 2', (await create('late')).status, 201);
+        return undefined;
+      },
+    );
+
+    await tally.check(
+      'a set with only the workload lets nobody delete the rest of its application',
+      async () => {
+        const partial = await scene.release([config('web', '3')], { flags: WEB });
+        await must(access, 'PUT', `${MAPS}/web`, config('web', '3'));
+        await started(partial.set);
+        expectParts('denial', (await deletion('policy')).message, ['delivery.delete']);
         return undefined;
       },
     );
