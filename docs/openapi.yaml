@@ -417,8 +417,7 @@ paths:
       parameters:
         - name: at
           in: query
-          required: true
-          description: A time in the past. A date means its start in UTC.
+          description: A time in the past. A date means its start in UTC. The default is now.
           schema:
             type: string
         - name: environment

@@ -21,7 +21,7 @@ it('every published attack on signatures has a test with the title that attacks.
     '64',
     '66',
     '67',
-    ...'ABCDEFGHIJKLMNOPQRSTUVW',
+    ...'ABCDEFGHIJKLMNOPQRSTUVWXYZ',
   ]);
   const missing = rows.flatMap(([, , , test = '']) => {
     const [, file = '', title = ''] = /^`([^`]+)`: (.+)$/.exec(test) ?? [];

@@ -13,7 +13,7 @@ import { type Block, blocksText, type Entry } from './blocks.ts';
 import { driftEntries, gapEntries } from './drift.ts';
 
 const STARTS: Readonly<Record<SetInForce['how'], string>> = {
-  applied: 'it was applied',
+  applied: 'a deployment started it',
   'rolled-back': 'a rollback returned to it',
   adopted: 'it was adopted as it ran',
   reinstated: 'people reinstated it',

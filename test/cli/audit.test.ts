@@ -115,6 +115,36 @@ describe('an audit', () => {
     expect(asked.filter((one) => !one.startsWith('GET '))).toEqual([]);
   });
 
+  it('says that drift was not checked, and refuses a source of drift that is idle or unreadable', async () => {
+    const project = readFileSync(at('countersign.yaml'), 'utf8')
+      .replace('[shop]}]', '[shop], require: [policy, record]}]\nrecordSources: [{ledger: own}]')
+      .replace('directory: state', 'directory: none');
+    writeFileSync(at('protected.yaml'), project);
+    answers[PODS] = list('Pod', [podOf('web')]);
+    const guarded = (...argv: string[]): Promise<Outcome> =>
+      countersign([
+        'audit',
+        '--env',
+        'live',
+        '--kubeconfig',
+        at('kubeconfig'),
+        '--project',
+        at('protected.yaml'),
+        ...argv,
+      ]);
+    const unread = `warning: cannot read the record source "own ledger": cannot read "${at('none/changes')}": no such file or folder`;
+    expect(await guarded()).toMatchObject({
+      exit: 0,
+      err: `${unread}\nwarning: drift was not checked: there is no ledger with the statements of the webhook here; name the webhook's ledger with --state DIR or --ledger URL, or its web UI with --server URL\n`,
+    });
+    const outcomes = [
+      await guarded('--fail-on', 'warn'),
+      await guarded('--state', at('misspelt')),
+      await audit('--state', at('state')),
+    ];
+    expect(outcomes.map(({ exit }) => exit)).toEqual([1, 5, 2]);
+  });
+
   it('requires --cluster if the environment belongs to a cluster', async () => {
     const project = readFileSync(at('countersign.yaml'), 'utf8').replace(
       'tier: testing',

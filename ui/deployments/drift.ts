@@ -76,16 +76,23 @@ export const driftTable = (objects: readonly Drift[], environment: string): Tabl
               : html`<a href="${ADDRESSES.change(environment, set)}">${objectText(id)}</a>`,
         }),
       },
-      { name: 'Drift', cell: ({ kind }) => ({ text: kind, shown: mark('warn', kind) }) },
       {
-        name: 'Paths',
-        cell: ({ paths }) => ({
-          text: paths.join(' '),
-          shown: paths.map((path) => html`<div><code>${path}</code></div>`),
+        name: 'Drift',
+        cell: ({ kind, paths }) => ({
+          text: [kind, ...paths].join(' '),
+          shown: [mark('warn', kind), paths.map((path) => html`<div><code>${path}</code></div>`)],
         }),
       },
-      { name: 'Person', cell: ({ by }) => by && `${by.user}, under ${by.under}` },
-      { name: 'Last field manager', cell: ({ manager }) => manager },
+      {
+        name: 'By',
+        cell: ({ by, manager }) => ({
+          text: by?.user ?? '',
+          shown: [
+            by && `${by.user}, under ${by.under}`,
+            manager && html`<small>field manager ${manager}</small>`,
+          ],
+        }),
+      },
       { name: 'Since', cell: ({ since }) => ({ text: since, shown: timePart(since) }) },
     ],
     objects,

@@ -50,8 +50,9 @@ export async function summaryReply(site: Site, summaries: Overviews, visit: Visi
 
 export async function historyReply(site: Site, visit: Visit): Promise<Reply> {
   refuseUnknown(visit.query, ['at', 'environment']);
-  const [request, at] = [overviewRequestOf(site, visit, false), timeIn(visit.query, 'at', 'start')];
-  if (at === undefined || at > request.now.getTime())
+  const request = overviewRequestOf(site, visit, false);
+  const at = timeIn(visit.query, 'at', 'start') ?? request.now.getTime();
+  if (at > request.now.getTime())
     throw new UiError(
       'UI_REQUEST',
       'the parameter "at" must be a time in the past',

@@ -27,7 +27,7 @@ paths:
       summary: What ran in the environments at an earlier time, who approved it, and with which records
       description: The same value as `countersign status --at`. Only statements that a key of the webhook has signed count.
       parameters:
-        - {name: at, in: query, required: true, description: A time in the past. A date means its start in UTC., schema: {type: string}}
+        - {name: at, in: query, description: A time in the past. A date means its start in UTC. The default is now., schema: {type: string}}
         - {name: environment, in: query, description: Only this environment., schema: {type: string}}
       responses:
         '200':

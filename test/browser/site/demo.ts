@@ -29,7 +29,7 @@ export async function checkDemo(browser: Browser, { check }: Tally, folder: stri
       ]);
       return undefined;
     });
-    await check('demo: a stranger logs in as bob and approves, and the change is applied', () =>
+    await check('demo: a stranger logs in as bob and approves, and the change is admitted', () =>
       asReader(browser, {}, async (reader) => {
         const { page, main } = reader;
         await page.goto(demo.oneTimeAddress);
@@ -45,7 +45,8 @@ export async function checkDemo(browser: Browser, { check }: Tally, folder: stri
         const verify = await demo.printed(/(countersign verify record \S+checkout.*)\n/);
         expectParts('verify record', await tryOut(verify), ['bob (by login']);
         await page.goto(`${demo.url}/ui/deployments/production`);
-        await reader.sees([/checkout 2\.4\.0.*applied/s], main.getByRole('row'));
+        // The demo has no cluster to read objects back from.
+        await reader.sees([/checkout 2\.4\.0.*admitted, not confirmed/s], main.getByRole('row'));
       }),
     );
   } finally {

@@ -283,6 +283,13 @@ describe('retention', () => {
         now: () => new Date('2026-11-24T12:00:00Z'),
       });
     await records('archive', '--all');
+    const earlier = await countersign(
+      ['status', '--at', at('10:30'), '--project', project, '--format', 'json'],
+      { now: () => new Date('2026-11-24T12:00:00Z') },
+    );
+    expect(JSON.parse(earlier.out)).toMatchObject({
+      environments: [{ clusters: [{ sets: [{ set: SET, status: 'complete' }] }] }],
+    });
     expect((await records('retain', '--today', '2026-11-24')).out).toBe(
       'removed 1 of entries 0 to 7: * 1d\n',
     );

@@ -2,7 +2,7 @@
 // Readiness and drift, as `wait`, `status` and `audit` show them. These checks stop the server, so they come last.
 import { run } from '../../../cli/run.ts';
 import { AUDIENCE, GITLAB_JOB, ISSUER, sign } from '../../attest/tokens/provider.ts';
-import { field, must } from '../api.ts';
+import { must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import type { Approved } from '../delivery/office.ts';
 import { waitUntilGuarded } from '../delivery/scene.ts';
@@ -83,17 +83,17 @@ export async function readinessAndDrift(stage: Stage): Promise<void> {
 async function withoutWebhook(stage: Stage, change: Approved): Promise<void> {
   const { access, scene, check, waits, ledger, server } = stage;
   const shows = await commandsOf(stage);
-  /** Other checks of this part have left objects that break rules, so the exit code says little. */
-  const audit = ['audit', '--without', 'pods'];
   const before = new Date().toISOString();
 
   await check('audit finds a ConfigMap that was edited while no webhook ran, without a ledger', async () => {
-    await shows(audit, 0, 'drift was checked only in part');
+    await shows(['audit'], 0, 'drift was checked only in part');
     await scene.stop();
     await must(access, 'DELETE', CONFIGURATIONS);
     const edit = () => must(access, 'PUT', `${CONFIG_MAPS}/till?fieldManager=night`, configMap('till', '2'));
     await waitFor('the API server has dropped the webhook', () => edit().catch(() => undefined), PATIENCE);
-    await shows(audit, 1, 'differs from the newest at /data/value', 'delivery.drift');
+    // Another check has made this Rollout without an approval, so it would be drift too.
+    await must(access, 'DELETE', '/apis/argoproj.io/v1alpha1/namespaces/shop/rollouts/web');
+    await shows(['audit'], 1, 'differs from the newest at /data/value', 'delivery.drift');
   });
 
   const port = await freePort();
@@ -116,7 +116,7 @@ async function withoutWebhook(stage: Stage, change: Approved): Promise<void> {
             'afterwards:',
             'differed at',
           );
-          await shows([...audit, ...source], 1, 'is changed at /data/value; last field manager "night"');
+          await shows(['audit', ...source], 1, 'is changed at /data/value; last field manager "night"');
         }
         during = new Date().toISOString();
         for (const source of [ledger, server]) await waits(change, source, 6, `drift: ${CHANGED}`);
@@ -125,12 +125,8 @@ async function withoutWebhook(stage: Stage, change: Approved): Promise<void> {
     await check('the drift ends for all three when the approved object is applied again', async () => {
       await must(access, 'PUT', `${CONFIG_MAPS}/till`, configMap('till', '1'));
       await waits(change, [...server, '--grace', '1m'], 0);
-      const text = await shows(['status', ...ui, '--format', 'json'], 0);
-      const objects = JSON.stringify(
-        field(JSON.parse(text), 'environments', 0, 'drift', 'clusters', 0, 'objects'),
-      );
-      expectSame(`drift of the ConfigMap in ${objects}`, objects.includes('/ConfigMap/shop/till'), false);
-      await shows([...audit, ...ledger], 0, 'no drift');
+      await shows(['status', ...ui], 0, 'drift none.');
+      await shows(['audit', ...ledger], 0, 'no drift');
     });
     await check('status --at says what ran then, who approved it, and which drift was open', async () => {
       const ran = [

@@ -166,7 +166,8 @@ describe('the page of a control', () => {
 
   it('lists the exceptions of its rules, and no others', async () => {
     const time = NOW.toISOString();
-    const off = 'the webhook was switched off between 2026-12-16T10:00:00.000Z and 2026-12-16T11:00:00.000Z';
+    const off =
+      '"the webhook was switched off between 2026-12-16T10:00:00.000Z and 2026-12-16T11:00:00.000Z; afterwards: unknown, because no comparison followed"';
     const gaps = [`coverage gap,${off},,,staging,,,,`, `coverage gap,${off},,,production,,,,`];
     expect(await rows(CONTROL, 'exceptions')).toEqual([
       ...gaps,

@@ -123,7 +123,7 @@ describe('drift', () => {
     const ended = drifts(HOUR, { ended: [SCALED] });
     await addBy(newSigner(), ended);
     expect((await status()).text).toContain(`drift 1 object differs from what is approved. ${SCALED_TEXT}`);
-    const row = 'Deployment shop/web changed /spec/replicas carol, under on-call kubectl';
+    const row = 'Deployment shop/web changed /spec/replicas carol, under on-call field manager kubectl';
     const pages = [
       ADDRESSES.drift('production'),
       ADDRESSES.change('production', one.set),
@@ -206,7 +206,7 @@ describe('the state at an earlier time', () => {
       exit: 0,
       text: [
         `The state at ${ago(1.5 * HOUR)} production ran application web, revision 1, 1 object, set sha256:${one.set}`,
-        `since ${ago(4 * HOUR)}, when it was applied state complete since ${ago(3.5 * HOUR)}, not ready yet image registry.example/web:1`,
+        `since ${ago(4 * HOUR)}, when a deployment started it state complete since ${ago(3.5 * HOUR)}, not ready yet image registry.example/web:1`,
         `record ${one.id} of ${one.time}, approved by bob (security) drift 1 object differs from what is approved. ${SCALED_TEXT}`,
         `gap the webhook was switched off between ${ago(2 * HOUR)} and ${ago(1.2 * HOUR)}; afterwards: unknown, because no comparison followed `,
       ].join(' '),
