@@ -7,7 +7,7 @@
 import type { Environment } from '../../engine/config/project.ts';
 import type { Approvals, ApprovedObject, ApprovedSet } from '../../engine/delivery/bundle/set.ts';
 import { type Catalogue, catalogueOf } from '../../engine/delivery/catalogue.ts';
-import { type ExpectedObject, expectObjects } from '../../engine/delivery/compare/index.ts';
+import { type ExpectedObject, expectObjects, PackedObject } from '../../engine/delivery/compare/index.ts';
 import { isDefinitionId, splitObjectId } from '../../engine/delivery/ids.ts';
 
 /** The catalogues of a server's environments. */
@@ -100,8 +100,9 @@ async function prepare(
     { toolchain, kubernetes },
   );
   for (const [index, [id, { digest }]] of fresh.entries()) {
-    const expected = made[index];
-    if (expected === undefined) continue;
+    const plain = made[index];
+    if (plain === undefined) continue;
+    const expected = new PackedObject(plain);
     // `expectObjects` has added the defaults. It sets `definition` if the object's CRD is in this set, so that object is not shared.
     if (expected.definition !== undefined) prepared.set(id, expected);
     else {

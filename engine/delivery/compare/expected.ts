@@ -9,18 +9,20 @@ import { kindNameOf } from './free.ts';
 import { builtInShape, type Shape } from './shape.ts';
 import { servedVersionOf } from './versions.ts';
 
-/** An approved object that is ready for `compareContent`. It is plain data. */
+/** An approved object that is ready for `compareContent`. */
 export interface ExpectedObject {
+  /** That of `stated`. A packed object (packed.ts) gives it without unpacking. */
+  readonly apiVersion?: string | undefined;
   /** The object as it was approved. Empty if it cannot be read. */
   readonly stated: Fields;
   /** The object with Kubernetes' defaults. A custom kind has none yet. Absent if the object cannot be read. */
-  readonly defaulted?: Fields;
+  readonly defaulted?: Fields | undefined;
   /** The CustomResourceDefinition of a custom kind, if it is in the same set as the object. */
-  readonly definition?: Definition;
+  readonly definition?: Definition | undefined;
   /** For a CronJob: the Job that its template gives, without a name. */
-  readonly job?: ExpectedObject;
+  readonly job?: ExpectedObject | undefined;
   /** The minor version of the cluster, if it is known. */
-  readonly minor?: number;
+  readonly minor?: number | undefined;
 }
 
 export interface ExpectOptions {
@@ -52,6 +54,7 @@ export async function expectObjects(
     const defaulted = await defaultedOf(stated, toolchain);
     const definition = definitions.get(kindNameOf(stated));
     expected.push({
+      apiVersion: textAt(stated, 'apiVersion'),
       stated,
       ...(defaulted && { defaulted }),
       ...(definition && { definition }),

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares an object that was read back with one of its approved versions. A version is named by its digest, as in the listing of a set.
-import { textAt } from '../../../base/json/fields.ts';
 import type { ApprovedObject, ApprovedSet } from '../bundle/set.ts';
 import { compareContent, type ExpectedObject } from '../compare/index.ts';
 import { splitObjectId } from '../ids.ts';
@@ -34,7 +33,7 @@ export function versionOf(
 
 /** Reads an object in the API version in which it was approved. */
 export const readBack = ({ id, expected }: ObjectVersion, { cluster }: Inspection): ReadResult =>
-  cluster.read(id, textAt(expected.stated, 'apiVersion'));
+  cluster.read(id, expected.apiVersion);
 
 /** The paths at which stored content differs from a version, apart from those that admission permits. */
 export function differingPaths(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses what to watch for a protected environment: the kinds of its approved objects, and in each of its namespaces the kinds in which
 // an unapproved object does harm. The chart grants the rights for these.
-import { textAt } from '../../../base/json/fields.ts';
 import { isSecretId } from '../../../engine/delivery/drift/index.ts';
 import { versionOf } from '../../../engine/delivery/drift/matching.ts';
 import { splitObjectId } from '../../../engine/delivery/ids.ts';
@@ -45,7 +44,7 @@ export function approvedTargets(situation: Situation): readonly Target[] {
   const add = (id: string, digest?: string): void => {
     if (isSecretId(id)) return;
     const { group, kind, namespace } = splitObjectId(id);
-    const apiVersion = textAt(versionOf(id, digest, situation)?.expected.stated, 'apiVersion');
+    const apiVersion = versionOf(id, digest, situation)?.expected.apiVersion;
     const usual = IN_EACH_NAMESPACE.find((one) => one.group === group && one.kind === kind);
     const target = { group, kind, namespace, version: apiVersion?.split('/').at(-1) ?? usual?.version };
     targets.set(targetKey(target), target);
