@@ -67,6 +67,8 @@ const stateText = ({ status, completeAt, readyAt }: SetInForce): string =>
 function recordText({ digest, id, time, approvers, revoked }: ApprovingRecord): string {
   const ended = revoked === undefined ? '' : `; it no longer counted: ${revoked}`;
   if (approvers === undefined) return `sha256:${digest}, approvers unknown${ended}`;
-  const people = approvers.map(({ person, role }) => `${person} (${role})`).join(', ');
-  return `${id} of ${time}, ${people === '' ? 'allowed by the rules' : `approved by ${people}`}${ended}`;
+  const people = approvers
+    .map(({ person, role }) => (role === undefined ? person : `${person} (${role})`))
+    .join(', ');
+  return `${id === undefined ? `sha256:${digest}` : `${id} of ${time}`}, ${people === '' ? 'allowed by the rules' : `approved by ${people}`}${ended}`;
 }

@@ -4,13 +4,13 @@
 import type { Start } from '../../engine/delivery/timeline/events.ts';
 import type { ClusterDrift, GapState } from './drift.ts';
 
-/** A record that approved a set. Only its digest is known if neither the ledger nor a record source has it. */
+/** A record that approved a set. If neither the ledger nor a record source has it, only its digest and the approvers' names are known. */
 export interface ApprovingRecord {
   readonly digest: string;
   readonly id?: string;
   readonly time?: string;
   /** Empty if the rules alone allowed the set. */
-  readonly approvers?: readonly { readonly person: string; readonly role: string }[];
+  readonly approvers?: readonly { readonly person: string; readonly role?: string }[];
   /** Why the record no longer counted at that time. */
   readonly revoked?: string;
 }

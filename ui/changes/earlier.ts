@@ -44,7 +44,8 @@ function whyUnknown({ site, environment, isProtected }: Context, time: Date): st
 async function setsIn(context: Context, timeline: Timeline): Promise<readonly SetInForce[]> {
   const starts = [...timeline.started.values()].filter(({ set }) => isInForce(timeline, set));
   const sets: SetInForce[] = [];
-  for (const { set, record, time: since, how } of starts.sort((a, b) => (a.time < b.time ? -1 : 1))) {
+  for (const start of starts.sort((a, b) => (a.time < b.time ? -1 : 1))) {
+    const { set, record, time: since, how } = start;
     const further = [...timeline.confirmed.values()].filter((one) => one.set === set && one.time >= since);
     const digests = [...new Set([record, ...further.map((one) => one.record)])];
     const decisions = await Promise.all(digests.map((digest) => decisionWith(context, digest)));
@@ -54,9 +55,16 @@ async function setsIn(context: Context, timeline: Timeline): Promise<readonly Se
       ...field('completeAt', report?.completeAt),
       ...field('readyAt', report?.readyAt),
       records: digests.map((digest, index) => ({
+        ...(index === 0 &&
+          field(
+            'approvers',
+            start.approvers?.map((person) => ({ person })),
+          )),
         ...recordOf(digest, decisions[index]),
         ...field('revoked', timeline.revoked.get(digest)?.message),
       })),
+      ...field('application', start.application),
+      ...field('revision', start.revision),
       ...contentOf(decisions.find((one) => one !== undefined)),
     });
   }

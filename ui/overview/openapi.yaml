@@ -78,7 +78,7 @@ components:
         completeAt: {type: string, format: date-time}
         readyAt: {type: string, format: date-time}
         records:
-          description: The record that started the set comes first. Only `digest` is known of a record that the server lacks.
+          description: The record that started the set comes first. Of a record that the server lacks, at most `digest` and the names of the approvers are known.
           type: array
           items:
             type: object
@@ -91,7 +91,7 @@ components:
               approvers:
                 description: Empty if the rules alone allowed the set.
                 type: array
-                items: {type: object, additionalProperties: false, required: [person, role], properties: {person: {type: string}, role: {type: string}}}
+                items: {type: object, additionalProperties: false, required: [person], properties: {person: {type: string}, role: {type: string}}}
               revoked: {type: string, description: Why the record no longer counted at that time.}
         application: {type: string}
         revision: {type: string}

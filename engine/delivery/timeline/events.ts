@@ -23,6 +23,10 @@ export type DeliveryEvent = { readonly time: string } & (
       readonly record: string;
       readonly approvedAt: string;
       readonly how: Start;
+      /** From the record, so that the ledger tells them after its change bundle is gone. Earlier releases state none of them. */
+      readonly approvers?: readonly string[];
+      readonly application?: string | undefined;
+      readonly revision?: string | undefined;
     }
   /** A further record about a set that is in force. */
   | { readonly kind: 'confirmed'; readonly set: string; readonly record: string }

@@ -181,6 +181,9 @@ export function startEvents(set: ApprovedSet, how: Start, situation: Situation):
   return [
     ...(objects.length === 0 ? [] : [{ kind: 'claimed', set: set.digest, objects, ...about } as const]),
     ...ended.map(({ digest }) => ({ kind: 'replaced', set: digest, by: set.digest, ...about }) as const),
-    { kind: 'started', set: set.digest, record: set.record, how, ...about },
+    {
+      ...{ kind: 'started', set: set.digest, record: set.record, how, ...about },
+      ...{ approvers: set.approvers, application: set.application, revision: set.revision },
+    },
   ];
 }

@@ -47,6 +47,15 @@ describe('the start of a set on a server that reads its cluster', () => {
     expect([world.inForce(), rulesOf(await world.apply(web('1')))]).toEqual([[second.digest], ['record']]);
   });
 
+  it('names the approvers, the application and the revision', async () => {
+    const world = await open();
+    const { approvers, revision } = await world.deploy([web()], { application: 'web' });
+    const { predicate } = JSON.parse(world.ledger.at(-1) ?? '');
+    expect([predicate.events.at(-1)].map((one) => [one.approvers, one.application, one.revision])).toEqual([
+      [approvers, 'web', revision],
+    ]);
+  });
+
   it('does not follow from a hook, unless the set changes nothing else', async () => {
     const world = await open();
     const first = await world.deploy([web('1'), job('1', HOOK)]);

@@ -32,7 +32,7 @@ export async function historyOf(
   const lost = sets.flatMap(({ records }) => records.filter(({ id }) => id === undefined));
   for (const digest of new Set(lost.map((record) => record.digest)))
     incomplete.push(
-      `Neither the ledger nor a record source has record sha256:${digest}, so its approvers are unknown.`,
+      `Neither the ledger nor a record source has record sha256:${digest}, so its details are unknown.`,
     );
   return { at: at.toISOString(), incomplete, environments };
 }
