@@ -108,9 +108,10 @@ export async function run(setting: PartSetting): Promise<void> {
       async () => {
         const remove = ['delete', 'namespace', 'shop', '--timeout=50s'];
         expectParts('denial', (await kubectl(alice, remove)).stderr, ['delivery.delete']);
-        await scene.release([], {
-          deletes: [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } }],
-        });
+        const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } };
+        await scene.release([], { deletes: [namespace] });
+        expectParts('denial', (await kubectl(alice, remove)).stderr, ['would also delete apps/Deployment']);
+        await scene.release([], { deletes: [namespace, web] });
         const { code, stderr } = await kubectl(alice, remove);
         expectSame(`exit code (${stderr})`, code, 0);
         return undefined;
