@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The bounded workload: at most four good and three forbidden writes a second, and one goal in each lane.
+// The bounded workload: at most four good and three forbidden writes a second, one goal in each lane, and one delivery.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiAnswer, call } from '../cluster/api.ts';
-import type { WholeCluster } from '../cluster/whole.ts';
+import { type Delivered, deliver } from './deliveries.ts';
 import { FORBIDDEN } from './forbidden.ts';
 import { LANES } from './goals.ts';
 import { kubeletReminder } from './kubelets.ts';
 import { inShop } from './objects.ts';
 import type { Progress } from './progress.ts';
+import type { World } from './world.ts';
 
 /** The answer to one write. */
 export interface Answered {
@@ -21,6 +22,7 @@ export interface Answered {
 /** The running workload. */
 export interface Load {
   readonly answers: readonly Answered[];
+  readonly delivered: readonly Delivered[];
   /** Starts nothing new, and waits for what has been started. */
   readonly stop: () => Promise<void>;
 }
@@ -28,9 +30,10 @@ export interface Load {
 const GOOD_WRITERS = 4;
 
 /** Starts the workload. */
-export function startLoad(cluster: WholeCluster, progress: Progress): Load {
+export function startLoad({ cluster, office }: World, progress: Progress): Load {
   const [alice, mallory] = [cluster.person('alice'), cluster.person('mallory')];
   const answers: Answered[] = [];
+  const delivered: Delivered[] = [];
   let isRunning = true;
   const repeat = async (pauseMs: number, step: (turn: number) => Promise<void>): Promise<void> => {
     for (let turn = 1; isRunning; turn++) await Promise.all([step(turn), sleep(pauseMs)]);
@@ -56,6 +59,7 @@ export function startLoad(cluster: WholeCluster, progress: Progress): Load {
     ...Object.entries(FORBIDDEN).map(([sort, write], index) =>
       repeat(2000, (turn) => note(sort, write(mallory, `forbidden-${index}-${turn}`))),
     ),
+    repeat(8000, async (turn) => void delivered.push(await deliver(office, alice, turn))),
     ...Object.entries(LANES).map(([name, goal]) =>
       repeat(4000, (turn) => progress.pursue(name, goal(alice, turn))),
     ),
@@ -68,5 +72,5 @@ export function startLoad(cluster: WholeCluster, progress: Progress): Load {
     await Promise.all(loops);
     clearInterval(reminding);
   };
-  return { answers, stop };
+  return { answers, delivered, stop };
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Each run ends by planting the three faults that it looks for. A detector that misses its fault fails the run.
+// Each run ends by planting the four faults that it looks for. A detector that misses its fault fails the run.
 import { openDatabase } from '../../attest/ledger/postgres/database.ts';
 import { call, must } from '../cluster/api.ts';
 import { readAuditLog } from '../cluster/audit-log.ts';
 import { deployment, PATHS } from '../cluster/checks/objects.ts';
 import { expectSame, type Tally } from '../cluster/checks/tally.ts';
+import { statementsIn } from '../cluster/drift/statements.ts';
 import { waitFor } from '../cluster/process.ts';
+import { falselyComplete } from './applied.ts';
+import type { Delivered } from './deliveries.ts';
 import { allowedForbidden, FORBIDDEN, storedForbidden } from './forbidden.ts';
 import { LANES } from './goals.ts';
 import { exportRecords, lostRecords, records, storedGood } from './ledger.ts';
@@ -13,7 +16,14 @@ import { STUCK_SECONDS, startProgress, stuckGoals } from './progress.ts';
 import type { World } from './world.ts';
 
 /** Plants the faults. The world is useless afterwards. */
-export async function checkDetectors(world: World, tally: Tally): Promise<void> {
+export async function checkDetectors(
+  world: World,
+  tally: Tally,
+  delivered: readonly Delivered[],
+): Promise<void> {
+  await tally.check('planted: a complete for a set whose Service was refused is found', () =>
+    plantComplete(world, delivered),
+  );
   await tally.check('planted: with all replicas down and no excuse, a controller is found stuck', () =>
     plantOutage(world),
   );
@@ -23,6 +33,15 @@ export async function checkDetectors(world: World, tally: Tally): Promise<void> 
   await tally.check('planted: a record that is left out, and a deleted row of the ledger, are found', () =>
     plantLoss(world),
   );
+}
+
+async function plantComplete(world: World, delivered: readonly Delivered[]): Promise<undefined> {
+  const { applied } = statementsIn(await exportRecords(world));
+  const { set = '', names = [] } = delivered.find(({ isRefused }) => isRefused) ?? {};
+  const planted = [...applied, { set, status: 'complete' } as const];
+  expectSame('objects', falselyComplete(planted, delivered, readAuditLog(world.cluster.auditLog)), [
+    names.at(-1),
+  ]);
 }
 
 async function plantOutage({ replicas, cluster }: World): Promise<string | undefined> {

@@ -13,6 +13,7 @@ import { buildCluster } from '../cluster/build.ts';
 import { expectSame, startTally } from '../cluster/checks/tally.ts';
 import { SKIPPED } from '../cluster/go.ts';
 import { type Running, stopAllAtExit } from '../cluster/process.ts';
+import { checkApplied } from './applied.ts';
 import { inflict } from './faults.ts';
 import { type Load, startLoad } from './load.ts';
 import { describeFault, isBlocking, rounds } from './plan.ts';
@@ -86,13 +87,14 @@ async function main(flags: Flags, directory: string): Promise<number> {
   await tally.check('the run came to its end', async () => {
     const world = await startWorld(programs, directory, ended);
     const progress = startProgress(4 * STUCK_SECONDS);
-    const load = startLoad(world.cluster, progress);
+    const load = startLoad(world, progress);
     await playRounds(world, flags, progress, load).finally(load.stop);
     await checkAllows(world, tally, load.answers);
     await checkRecords(world, tally);
+    await checkApplied(world, tally, load.delivered);
     await checkProgress(tally, progress.waits);
     await tally.check('no replica ended by itself', async () => void expectSame('ends', crashes, []));
-    await checkDetectors(world, tally);
+    await checkDetectors(world, tally, load.delivered);
     await world.postgres.stop();
     return undefined;
   });

@@ -2,6 +2,7 @@
 
 import { readAuditLog } from '../cluster/audit-log.ts';
 import { expectSame, type Tally } from '../cluster/checks/tally.ts';
+import { BANK } from './deliveries.ts';
 import { allowedForbidden, FORBIDDEN, storedForbidden } from './forbidden.ts';
 import { LANES } from './goals.ts';
 import { allowedAdmissions, exportRecords, lostRecords, records, storedGood } from './ledger.ts';
@@ -33,8 +34,10 @@ export async function checkAllows(
     },
   );
   await tally.check('no rule denied a good write, unless its owner could not be read', async () => {
+    // A replica rightly denies a set that it has not polled yet. applied.ts checks that each such set arrives.
     const denied = readAuditLog(cluster.auditLog).filter(
-      ({ user, verdict, isDryRun }) => verdict === 'deny' && user !== 'mallory' && !isDryRun,
+      ({ user, verdict, isDryRun, namespace }) =>
+        verdict === 'deny' && user !== 'mallory' && !isDryRun && namespace !== BANK,
     );
     const excused = decisionsWithoutOwner(directory);
     expectSame('denied', denied.filter(({ decision }) => !excused.has(decision)).slice(0, 5), []);
@@ -61,7 +64,9 @@ export async function checkRecords(world: World, tally: Tally): Promise<void> {
       const { count, unrecorded } = await storedGood(world, kept);
       expectSame('admissions without a record', lostRecords(events, kept).slice(0, 20), []);
       expectSame('ConfigMaps without a record', unrecorded.slice(0, 20), []);
-      expectSame('different ids of records', new Set(kept.map(({ id }) => id)).size, kept.length);
+      // The statements about sets, drift and gaps have neither a verdict nor an id.
+      const decisions = kept.filter(({ verdict }) => verdict !== 'undefined');
+      expectSame('different ids of records', new Set(decisions.map(({ id }) => id)).size, decisions.length);
       const allowed = allowedAdmissions(events).length;
       if (allowed === 0 || count === 0) throw new Error('nothing was allowed');
       return `${allowed} admissions, ${count} ConfigMaps, ${kept.length} records`;
