@@ -4,7 +4,7 @@
 import { relative } from 'node:path';
 import { oneLine } from '../../base/escape/log.ts';
 import { commandLine } from '../../base/escape/shell.ts';
-import { REJECTED_RULE, rejectedText, rejectionsOfSet } from '../../engine/approvals/index.ts';
+import { REJECTED_RULE, rejectedText, rejectionsOfRecord } from '../../engine/approvals/index.ts';
 import { EngineError } from '../../engine/index.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { gatherFor } from '../../project/people/standing.ts';
@@ -27,7 +27,7 @@ export async function rejectionPart(denied: DeniedChange): Promise<readonly stri
   });
   if (gathered instanceof EngineError)
     return [RULE, `The rejection cannot be shown: ${oneLine(gathered.message)}.`];
-  const rejections = rejectionsOfSet(gathered.standing.approvals, decision.set.digest.sha256);
+  const rejections = rejectionsOfRecord(gathered.standing.approvals, decision.set);
   if (rejections.length === 0)
     return [
       RULE,

@@ -47,7 +47,10 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     io.err('note: nothing is signed without --key or --login\n');
     return 0;
   }
-  const draft = rejectionDraft({ set: set.digest, role, reason }, draftOptions(context));
+  const draft = rejectionDraft(
+    { set: set.digest, role, reason, outline: set.outline },
+    draftOptions(context),
+  );
   const written = await signAndWrite(draft, context);
   io.out(
     `${oneLine(written.file)}: ${written.signed.person} rejects sha256:${set.digest} for ${shown(context.environment.name)}\n`,

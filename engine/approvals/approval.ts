@@ -7,6 +7,7 @@ import { bytewise } from '../../base/text.ts';
 import { outOfDate } from '../config/out_of_date.ts';
 import { type ApprovalRule, isAmong, type Person } from '../config/people.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
+import { readListing } from '../record/listing.ts';
 import type { ObjectSet } from '../record/set.ts';
 import type { ImportOrigin } from './imported.ts';
 import { type ApprovedOutline, differenceFrom } from './outline.ts';
@@ -164,13 +165,22 @@ const inOrder = (given: readonly Approval[]): readonly Approval[] =>
       bytewise(a.id, b.id),
   );
 
-/** The authors of this set according to a forge. They never count, even if the import itself is not accepted. */
-const importedAuthors = ({ given }: ApprovalRequirement, context: ExclusionContext): readonly string[] =>
-  given.flatMap(({ imported, digest, environment }) =>
-    imported === undefined || digest !== context.setDigest || environment !== context.environment
-      ? []
-      : imported.authorNames,
+/**
+ * The authors of this set according to a forge. They never count, even if the import itself is not accepted, or is for the same objects under
+ * another heading.
+ */
+function importedAuthors({ given }: ApprovalRequirement, context: ExclusionContext): readonly string[] {
+  const imports = given.filter(
+    (one) => one.imported !== undefined && one.environment === context.environment,
   );
+  const differenceOf =
+    imports.length > 0 && context.set?.entries.some(({ digest }) => digest !== undefined)
+      ? differenceFrom(context.set)
+      : undefined;
+  return imports
+    .filter((one) => one.digest === context.setDigest || differenceOf?.(one) !== undefined)
+    .flatMap(({ imported }) => imported?.authorNames ?? []);
+}
 
 const isFirst = ({ person }: Approval, index: number, all: readonly Approval[]): boolean =>
   all.findIndex((one) => one.person === person) === index;
@@ -319,7 +329,8 @@ export function approvalFindings(
   });
   const isKnown =
     requester !== undefined && (requester.trust === 'verified' || requirement.requester === 'asserted');
-  const rejected = rejectionsOfSet(requirement, setDigest).map((one) =>
+  const listed = requirement.rejections && context.set && readListing(context.set.listing);
+  const rejected = rejectionsOfSet(requirement, setDigest, listed).map((one) =>
     finding(REJECTED_RULE, rejectedText(one, `sha256:${setDigest}`), rejectionRemedy(one)),
   );
   if (isKnown) return [...rejected, ...missing];

@@ -221,12 +221,23 @@ function rejectionsOf(
     .of('rejection')
     .filter((one) => !index.isRevoked(one))
     .flatMap(({ id, person, how, file, statement: { subject, predicate } }): Rejection[] => {
-      const { role, reason, time } = predicate;
+      const { role, reason, time, outline } = predicate;
       // A signer who has left the Project gets here only if a server verified the rejection, and the role, while they were still listed.
       const hasLeft = !index.people.some(({ name }) => name === person);
       const fault = hasLeft ? undefined : roleFault({ person, role }, environment, index.people);
       if (fault === undefined)
-        return [{ id, person, how, role, reason, time, digest: subject[0]?.digest.sha256 ?? '' }];
+        return [
+          {
+            id,
+            person,
+            how,
+            role,
+            reason,
+            time,
+            digest: subject[0]?.digest.sha256 ?? '',
+            ...(outline && { outline }),
+          },
+        ];
       notes.push(`rejection ${JSON.stringify(file)} does not count: ${fault}`);
       return [];
     })

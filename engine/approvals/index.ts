@@ -37,7 +37,7 @@ export {
   type Rejection,
   rejectedText,
   rejectionRemedy,
-  rejectionsOfSet,
+  rejectionsOfRecord,
   roleFault,
 } from './rejection.ts';
 export { type Review, reviewsOf } from './reviews.ts';

@@ -31,6 +31,15 @@ export const outlineOf = ({ objects, deletes = [], heading }: ListedObjects): Ap
 export const objectsDigest = ({ entries }: ObjectSet): string =>
   setOfEntries(entries.filter(({ digest }) => digest !== undefined)).digest;
 
+/** Whether a set has the objects of an outline and as many deletes. A set of version 1 removes objects without listing them. */
+export const isSameChange = (
+  outline: ApprovedOutline,
+  { objects, deletes = [], heading }: ListedObjects,
+): boolean =>
+  objects.length > 0 &&
+  (heading === undefined || deletes.length === outline.deletes) &&
+  hash('sha256', writeListing({ objects })) === outline.objects.sha256;
+
 type ApprovalOfSet = { readonly digest: string; readonly outline?: ApprovedOutline };
 
 /**

@@ -4,6 +4,8 @@
 // veto.
 import { isAmong, type Person } from '../config/people.ts';
 import type { Environment } from '../config/project.ts';
+import { isLarge, type ListedObjects, type RecordedSet } from '../record/listing.ts';
+import { type ApprovedOutline, isSameChange } from './outline.ts';
 
 /** A rejection in force, as plain values. */
 export interface Rejection {
@@ -14,6 +16,8 @@ export interface Rejection {
   readonly role: string;
   /** SHA-256 (hex) of the rejected set. */
   readonly digest: string;
+  /** Only for a set of version 2. */
+  readonly outline?: ApprovedOutline;
   readonly reason: string;
   /** RFC 3339 in UTC. */
   readonly time: string;
@@ -34,10 +38,22 @@ export function roleFault(
     : `${name} does not have the role ${JSON.stringify(role)}`;
 }
 
+type WithRejections = { readonly rejections?: readonly Rejection[] } | undefined;
+
+/** The rejections of a set. With its objects (`listed`), also those under another heading: a new commit must not lift a veto. */
 export const rejectionsOfSet = (
-  duty: { readonly rejections?: readonly Rejection[] } | undefined,
+  duty: WithRejections,
   set: string,
-): readonly Rejection[] => (duty?.rejections ?? []).filter(({ digest }) => digest === set);
+  listed?: ListedObjects,
+): readonly Rejection[] =>
+  (duty?.rejections ?? []).filter(
+    ({ digest, outline }) =>
+      digest === set || (outline !== undefined && listed !== undefined && isSameChange(outline, listed)),
+  );
+
+/** The rejections of the set of a record. A large record lacks its objects, so only its digest is compared. */
+export const rejectionsOfRecord = (duty: WithRejections, set: RecordedSet): readonly Rejection[] =>
+  rejectionsOfSet(duty, set.digest.sha256, isLarge(set) ? undefined : set);
 
 /** Names the signer and the reason. `what` stands for the set. */
 export const rejectedText = ({ person, role, time, reason }: Rejection, what: string): string =>

@@ -48,6 +48,8 @@ export interface Predicates {
     readonly role: string;
     readonly reason: string;
     readonly time: string;
+    /** Only for a set of version 2. */
+    readonly outline?: ApprovedOutline;
   };
   readonly waiver: {
     readonly environment: string;

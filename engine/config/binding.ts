@@ -105,6 +105,15 @@ export function credentialsDigest(
   return digestOf([name, publicKeys, identities]);
 }
 
+/** The people whose keys and logins a record binds: the counted approvers, and then the proved requester. Nobody without approvers. */
+export function peopleOfCheck(
+  got: readonly { readonly person: string }[] | undefined,
+  requester: { readonly id: string; readonly trust: string } | undefined,
+): readonly string[] {
+  const approvers = (got ?? []).map(({ person }) => person);
+  return approvers.length > 0 && requester?.trust === 'verified' ? [...approvers, requester.id] : approvers;
+}
+
 /** One digest for a list of digests, in their order. */
 export const digestOfAll = (digests: readonly string[]): string =>
   hash('sha256', digests.map((digest) => `${digest}\n`).join(''));

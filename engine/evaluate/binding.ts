@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The digests that tie a check, and the approvals that it counts, to one environment instead of the whole Project.
-import type { ApprovalCount } from '../approvals/approval.ts';
-import { credentialsDigest, digestOfAll, settingsDigestOf } from '../config/binding.ts';
+import type { ApprovalCount, ChangeOrigin } from '../approvals/approval.ts';
+import { credentialsDigest, digestOfAll, peopleOfCheck, settingsDigestOf } from '../config/binding.ts';
 import { isProtected } from '../config/delivery.ts';
-import { isAmong } from '../config/people.ts';
 import type { Environment, Project } from '../config/project.ts';
 import type { PolicyReference } from './decide/decision.ts';
 
@@ -12,7 +11,7 @@ export interface EnvironmentBinding {
   readonly settingsDigest: string;
   /** The content of each policy that the Project lists. Packs are part of the settings, and policies from flags are not bound. */
   readonly policies: readonly string[];
-  /** The digest of the keys and logins of each person who may approve, by name. */
+  /** The digest of the keys and logins of each person, by name. Empty if the environment requires no approvals. */
   readonly credentials: Readonly<Record<string, string>>;
 }
 
@@ -38,12 +37,11 @@ export function bindingOf(
 ): EnvironmentBinding | undefined {
   const settingsDigest = settingsDigestOf(project, environment.name);
   if (settingsDigest === undefined || !isBound(environment)) return undefined;
-  const from = (environment.approvals ?? []).flatMap((rule) => rule.from);
-  const approvers = (project.people ?? []).filter((person) => isAmong(person, from));
+  const people = environment.approvals === undefined ? [] : (project.people ?? []);
   return {
     settingsDigest,
     policies: own.map(({ reference }) => contentOf(reference)),
-    credentials: Object.fromEntries(approvers.map(({ name }) => [name, credentialsDigest(project, name)])),
+    credentials: Object.fromEntries(people.map(({ name }) => [name, credentialsDigest(project, name)])),
   };
 }
 
@@ -51,12 +49,13 @@ export function bindingOf(
 export function recordedBinding(
   { settingsDigest, policies, credentials }: EnvironmentBinding,
   count: ApprovalCount | undefined,
+  requester: ChangeOrigin['requester'],
 ): RecordedBinding {
-  const approvers = (count?.got ?? []).map(({ person }) => credentials[person] ?? '');
+  const known = peopleOfCheck(count?.got, requester).map((name) => credentials[name] ?? '');
   return {
     settingsDigest,
     policiesDigest: digestOfAll(policies),
-    ...(approvers.length > 0 && { approversDigest: digestOfAll(approvers) }),
+    ...(known.length > 0 && { approversDigest: digestOfAll(known) }),
   };
 }
 

@@ -224,7 +224,9 @@ function evaluationOf(rules: EnvironmentRules, change: Change, results: ReviewRe
     ...(change.delivery && { delivery: change.delivery }),
     ...(statements.approvalRule && { approvalRule: statements.approvalRule }),
     ...(change.phase === 'check' &&
-      rules.binding && { binding: recordedBinding(rules.binding, statements.approvalRule) }),
+      rules.binding && {
+        binding: recordedBinding(rules.binding, statements.approvalRule, asked?.requester),
+      }),
     ...boundsOf(rules.environment, decision, { time, endsAt }),
     ...(hasEnforcement && marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),
     ...(existing.length > 0 && { existing }),

@@ -59,7 +59,7 @@ export function withSetVersion(
     policiesDigest: binding && digestOfAll(binding.policies),
   };
   const scores = usable.map(({ set }) =>
-    duty === undefined ? 0 : countedOf(duty, { ...context, setDigest: set.digest }),
+    duty === undefined ? 0 : countedOf(duty, { ...context, setDigest: set.digest, set }),
   );
   return (rejected ?? usable[scores.indexOf(Math.max(...scores))] ?? first).change;
 }

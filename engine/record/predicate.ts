@@ -144,7 +144,7 @@ export interface DecisionPredicate {
   readonly settingsDigest?: Sha256;
   /** The content of the policies that the Project lists, which the counted approvals bind. */
   readonly policiesDigest?: Sha256;
-  /** The keys and logins by which the check knew the counted approvers. */
+  /** The keys and logins by which the check knew the counted approvers and the proved requester. */
   readonly approversDigest?: Sha256;
   readonly trustDigest?: Sha256;
   readonly contextDigest: Sha256;

@@ -77,8 +77,8 @@ function withRecordedName(
  * environments with approvals or protection record that digest, but all environments share one stored policy.
  */
 function withRecordedFields(
-  evaluation: Evaluation,
-  { scope: { application }, change, policies }: DecisionPredicate,
+  { binding, ...evaluation }: Evaluation,
+  { scope: { application }, change, policies, settingsDigest }: DecisionPredicate,
 ): Evaluation {
   const references = evaluation.decision.policies.map(({ content: _own, ...reference }, index) => {
     const content = policies[index]?.content?.sha256;
@@ -87,6 +87,8 @@ function withRecordedFields(
   return {
     ...evaluation,
     decision: { ...evaluation.decision, policies: references },
+    // A server leaves the binding out of its records for earlier versions.
+    ...(settingsDigest && binding && { binding }),
     ...(application !== undefined && { application }),
     ...(change && { revision: change }),
   };

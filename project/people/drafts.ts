@@ -109,7 +109,17 @@ export function approvalDraft(
 
 /** The rejection of a set. @throws {UsageError} if the reason is blank */
 export function rejectionDraft(
-  { set, role, reason }: { readonly set: string; readonly role: string; readonly reason: string },
+  {
+    set,
+    role,
+    reason,
+    outline,
+  }: {
+    readonly set: string;
+    readonly role: string;
+    readonly reason: string;
+    readonly outline?: ApprovedOutline | undefined;
+  },
   context: DraftContext,
 ): Draft<'rejection'> {
   if (reason.trim() === '')
@@ -117,7 +127,13 @@ export function rejectionDraft(
   return {
     kind: 'rejection',
     subject: [{ name: 'set.txt', digest: { sha256: set } }],
-    predicate: { environment: context.environment.name, role, reason, time: context.now.toISOString() },
+    predicate: {
+      environment: context.environment.name,
+      role,
+      reason,
+      time: context.now.toISOString(),
+      ...(outline && { outline }),
+    },
     checkSigner: onlyRole(role, 'reject', context),
   };
 }

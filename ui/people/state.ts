@@ -10,10 +10,11 @@ import {
   type GatheredStatements,
   type ImportOrigin,
   REJECTED_RULE,
-  rejectionsOfSet,
+  rejectionsOfRecord,
   signatoriesOf,
 } from '../../engine/approvals/index.ts';
 import type { Project } from '../../engine/config/project.ts';
+import { policiesDigestOf } from '../../engine/record/binding.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import type { ApprovalState, GivenApproval, RoleState } from '../site/index.ts';
@@ -82,7 +83,7 @@ export function approvalState(
   const given = sets.get(setDigest) ?? [];
   const { got } = countApprovals(
     { ...duty, given },
-    { environment, setDigest, time: now, origin, policiesDigest: decision.policiesDigest?.sha256 },
+    { environment, setDigest, time: now, origin, policiesDigest: policiesDigestOf(decision) },
   );
   const authors = [...origin.authors, ...given.flatMap(({ imported }) => imported?.authorNames ?? [])];
   const counted = given.filter(({ id, person }) =>
@@ -112,7 +113,7 @@ export function approvalState(
       excluded: others.filter(({ why }) => why !== ''),
     };
   });
-  const rejections = rejectionsOfSet(duty, setDigest).map(({ person, time, reason }) => ({
+  const rejections = rejectionsOfRecord(duty, decision.set).map(({ person, time, reason }) => ({
     person,
     time,
     reason,

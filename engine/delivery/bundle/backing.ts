@@ -50,10 +50,13 @@ const APPROVE_AGAIN = 'have the change approved with countersign approve, then c
 export function backingOf(decided: DecisionPredicate, context: BackingContext): ApprovalEffect {
   const { behind, known, now } = context;
   // Approvals are bound to the Project or the settings of their record. Whether those still count is a separate check.
+  // A record without settings must be of the current Project, so it has the current ones.
   const project = {
     ...context.project,
     digest: decided.projectDigest?.sha256 ?? '',
-    settingsDigests: { [context.environment.name]: decided.settingsDigest?.sha256 ?? '' },
+    ...(decided.settingsDigest && {
+      settingsDigests: { [context.environment.name]: decided.settingsDigest.sha256 },
+    }),
   };
   const read = (files: readonly StatementFile[], at: Date): GatheredStatements =>
     gather(files, { ...context, project, at });

@@ -7,7 +7,7 @@ import { outOfDate } from '../../config/out_of_date.ts';
 import type { Environment, Project } from '../../config/project.ts';
 import { contentOf, type PolicyInForce } from '../../evaluate/binding.ts';
 import type { PolicyReference } from '../../evaluate/decide/decision.ts';
-import { hasSameApprovers, hasSameSettings } from '../../record/binding.ts';
+import { DEFINITIONS, hasSameApprovers, hasSameSettings } from '../../record/binding.ts';
 import type { DecisionPredicate } from '../../record/predicate.ts';
 import { CHECK_AGAIN } from './record.ts';
 import type { Refusal } from './set.ts';
@@ -29,9 +29,6 @@ interface Difference {
   readonly graceFor: string;
   readonly isServerBehind: boolean;
 }
-
-/** A check lists the CustomResourceDefinitions that it has read as a policy of this name. They contain no rules. */
-const DEFINITIONS = 'crds';
 
 /** Why the Project or the policies of a record are not accepted; undefined if they are current or listed under `grace`. */
 export function inForceRefusal(decided: DecisionPredicate, inForce: InForce): Refusal | undefined {
@@ -98,7 +95,10 @@ function projectDifference(
     return digest === project.digest ? undefined : difference(` (sha256:${digest})`, digest);
   const isSame = hasSameSettings(decided, project) || graced.includes(settings);
   if (!hasSameApprovers(decided, project))
-    return difference(isSame ? ', in which an approver has other keys or logins' : '', digest);
+    return difference(
+      isSame ? ', in which the requester or an approver has other keys or logins' : '',
+      digest,
+    );
   return isSame ? undefined : difference(' with other settings', settings);
 }
 

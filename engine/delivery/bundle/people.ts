@@ -10,10 +10,11 @@ import {
   type GatheredStatements,
   onlyForText,
   rejectedText,
-  rejectionsOfSet,
+  rejectionsOfRecord,
   type StatementsInForce,
   waiverCovers,
 } from '../../approvals/index.ts';
+import { policiesDigestOf } from '../../record/binding.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../record/predicate.ts';
 import type { Check } from '../../record/prove.ts';
 
@@ -82,7 +83,7 @@ function approvalChecks(
     environment: scope.environment ?? '',
     setDigest: set.digest.sha256,
     time: new Date(time),
-    policiesDigest: decided.policiesDigest?.sha256,
+    policiesDigest: policiesDigestOf(decided),
     origin: { ...(requester && { requester }), authors },
   });
   const results = got.map(({ digest, person, role, how }, index) => {
@@ -123,7 +124,7 @@ function rejectionChecks(
   { verdict, phase, set }: DecisionPredicate,
   { approvals }: StatementsInForce,
 ): readonly Check[] {
-  const rejections = rejectionsOfSet(approvals, set.digest.sha256);
+  const rejections = rejectionsOfRecord(approvals, set);
   if (rejections.length === 0 || phase !== 'check') return [];
   const detail = rejections
     .slice(0, MOST)

@@ -9,7 +9,7 @@ import {
   type Rejection,
   rejectedText,
   rejectionRemedy,
-  rejectionsOfSet,
+  rejectionsOfRecord,
   revokedSets,
   setRevocationRefusal,
 } from '../../approvals/index.ts';
@@ -58,7 +58,7 @@ export const recordRevoked = (
 
 /** Why a set may not start, if somebody has rejected it. */
 export function setRejected({ set }: DecisionPredicate, known: KnownRevocations): Refusal | undefined {
-  const [first] = rejectionsOfSet(known, set.digest.sha256);
+  const [first] = rejectionsOfRecord(known, set);
   return first && { rule: REJECTED_RULE, message: rejectedText(first, 'it'), remedy: rejectionRemedy(first) };
 }
 

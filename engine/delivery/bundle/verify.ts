@@ -9,6 +9,7 @@ import type { PolicyInForce } from '../../evaluate/binding.ts';
 import { distinctImages, idOf, type JsonValue } from '../../manifest/index.ts';
 import { writeListing } from '../../record/listing.ts';
 import type { DecisionPredicate } from '../../record/predicate.ts';
+import { idInCluster } from '../ids.ts';
 import { type BackingContext, backingOf, hasEndedKeys } from './backing.ts';
 import type { ChangeContent } from './files.ts';
 import { type InForce, inForceRefusal, withStaleAdvice } from './in_force.ts';
@@ -41,7 +42,7 @@ export function refusedSet(
   environment: string,
   refusal: Refusal,
 ): ApprovedSet {
-  const { digest, objects, deletes } = content;
+  const { digest } = content;
   const { id = 'unknown', time = new Date(0).toISOString() } = claimed;
   return {
     digest,
@@ -49,8 +50,7 @@ export function refusedSet(
     id,
     environment,
     time,
-    objects,
-    deletes,
+    ...contentInCluster(content),
     images: new Set(),
     approvers: [],
     refusal,
@@ -96,8 +96,7 @@ export function approvedSet(
     ...(change && { revision: change.id }),
     ...(content.heading && { heading: content.heading }),
     ...(scope.namespaces && { namespaces: scope.namespaces }),
-    objects: content.objects,
-    deletes: content.deletes,
+    ...contentInCluster(content),
     images: imagesOf(decided, content),
     approvers: backing.approvers,
     ...(startRefusal && { startRefusal }),
@@ -105,17 +104,33 @@ export function approvedSet(
   };
 }
 
-/** A rejection of the bare objects, as `reject PATH` signs it, holds for them under every heading. */
+/** The objects and deletes by the ids that requests have. If a set then both applies and deletes an object, the object stays. */
+function contentInCluster({ objects, deletes }: ChangeContent): Pick<ApprovedSet, 'objects' | 'deletes'> {
+  if ([...objects.keys(), ...deletes].every((id) => idInCluster(id) === id)) return { objects, deletes };
+  const renamed = new Map([...objects].map(([id, object]) => [idInCluster(id), object]));
+  return {
+    objects: renamed,
+    deletes: new Set([...deletes].map(idInCluster).filter((id) => !renamed.has(id))),
+  };
+}
+
+/** A rejection holds for its objects under every heading. The objects come from the listing, because a large record lacks them. */
 function objectsRejected(
   content: ChangeContent,
   decided: DecisionPredicate,
   { known }: ApprovedSetContext,
 ): Refusal | undefined {
-  if (content.heading === undefined || known.rejections.length === 0) return undefined;
+  if (known.rejections.length === 0) return undefined;
+  const { heading } = content;
   const objects = [...content.objects].map(([id, { digest }]) => ({ id, digest: { sha256: digest } }));
-  return [[], [...content.deletes]]
+  const listed = {
+    objects: objects.map((one) => ({ ...one, apiVersion: '' })),
+    deletes: [...content.deletes],
+    ...(heading && { heading }),
+  };
+  return (heading === undefined ? [listed.deletes] : [[], listed.deletes])
     .map((deletes) => ({ sha256: hash('sha256', writeListing({ objects, deletes })) }))
-    .map((digest) => setRejected({ ...decided, set: { ...decided.set, digest } }, known))
+    .map((digest) => setRejected({ ...decided, set: { ...listed, digest } }, known))
     .find((refusal) => refusal !== undefined);
 }
 

@@ -5,7 +5,14 @@ import { textAt } from '../../../base/json/fields.ts';
 import { writeHeading } from '../../record/listing.ts';
 import type { ObjectSet } from '../../record/set.ts';
 import type { ApprovedObject } from '../bundle/set.ts';
-import { deletedTogetherWith, isDefinitionId, isHook, isNamespace, parseApproved } from '../ids.ts';
+import {
+  deletedTogetherWith,
+  idInCluster,
+  isDefinitionId,
+  isHook,
+  isNamespace,
+  parseApproved,
+} from '../ids.ts';
 import { ADOPTED, type Situation } from '../situation.ts';
 import { replaces, type SetOutline, wantedBy } from './succession.ts';
 import { isInForce } from './timeline.ts';
@@ -87,7 +94,11 @@ export function removalsOf(set: ObjectSet, inForce: readonly HeldSet[], isWhole:
     return isInside === undefined || !staying.some(isInside);
   };
   // A job may run again after its set has come into force. It must get the same set, or its approvals would no longer count.
-  const repeated = inForce.filter((one) => isSame(one, next)).flatMap(({ deletes }) => [...deletes]);
+  // An object that has been approved again since then stays.
+  const repeated = inForce
+    .filter((one) => isSame(one, next))
+    .flatMap(({ deletes }) => [...deletes])
+    .filter((id) => !others.some(({ held }) => held.has(id)));
   return [...new Set([...[...removed].filter(isEmptied).map(([id]) => id), ...repeated])];
 }
 
@@ -101,6 +112,8 @@ const outlineOf = ({ heading, entries }: ObjectSet): SetOutline => ({
   digest: '',
   ...(heading && { heading }),
   ...(heading?.application !== undefined && { application: heading.application }),
-  objects: new Map(entries.flatMap(({ id, digest }) => (digest === undefined ? [] : [[id, { digest }]]))),
-  deletes: new Set(entries.flatMap(({ id, digest }) => (digest === undefined ? [id] : []))),
+  objects: new Map(
+    entries.flatMap(({ id, digest }) => (digest === undefined ? [] : [[idInCluster(id), { digest }]])),
+  ),
+  deletes: new Set(entries.flatMap(({ id, digest }) => (digest === undefined ? [idInCluster(id)] : []))),
 });

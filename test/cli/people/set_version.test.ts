@@ -78,6 +78,18 @@ it('a rejection of the bare objects denies them under every application', async 
   });
 });
 
+it('a rejection of one revision denies the same objects under the next, and in version 1', async () => {
+  await approve(open, ...WEB, '--revision', 'v2');
+  await approve(open);
+  const reject = ['reject', open.path('deploy'), '--env', 'production', '--reason', 'no'];
+  await open.as('carol', [...reject, ...WEB, '--revision', 'v1']);
+  for (const flags of [[...WEB, '--revision', 'v2'], []])
+    expect(await checked(open, 'alice', flags)).toMatchObject({
+      exit: 1,
+      out: expect.stringContaining('carol rejected'),
+    });
+});
+
 it('approve says what a set of version 1 lets go', async () => {
   const previous = open.put('before.txt', `${'1'.repeat(64)}  ${OLD}\n`);
   expect((await approve(open, '--previous', previous)).err).toContain(`warning: this set lets go of ${OLD}`);

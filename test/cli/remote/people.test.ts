@@ -116,6 +116,34 @@ it("a check server counts the approvals in its own statements, but not the reque
   ]);
 });
 
+it('a job with an earlier countersign gets a record without new fields, which verifies and replays', async () => {
+  shop = await shopWithPeople();
+  await sign('bob', ['approve', shop.path('job/web.yaml')]);
+  server = await serve(shop);
+  // An earlier countersign does not send `set=2`.
+  const spy = jest.spyOn(URLSearchParams.prototype, 'set').mockImplementation(function (
+    this: URLSearchParams,
+    name,
+    value,
+  ) {
+    if (name !== 'set') this.append(name, value);
+  });
+  const record = shop.path('r.json');
+  expect(await ask('job/web.yaml', ['--record', record]).finally(() => spy.mockRestore())).toMatchObject({
+    exit: 0,
+  });
+  const { settingsDigest, policiesDigest, approversDigest } = predicateIn('r.json');
+  expect([settingsDigest, policiesDigest, approversDigest]).toEqual([undefined, undefined, undefined]);
+  const project = ['--project', shop.path('server/countersign.yaml')];
+  const trust = ['--trust', shop.path('state/trust.json'), '--approvals', shop.path('server/signed')];
+  expect(await countersign(['verify', 'record', record, ...trust, ...project], NOW)).toMatchObject({
+    exit: 0,
+  });
+  expect(await countersign(['replay', record, '--state', shop.path('state')], NOW)).toMatchObject({
+    exit: 0,
+  });
+});
+
 it('a check server denies an approved set that somebody has rejected', async () => {
   shop = await shopWithPeople();
   await sign('bob', ['approve', shop.path('job/web.yaml')]);

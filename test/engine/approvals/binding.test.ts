@@ -7,6 +7,7 @@ import {
   approvalFindings,
   countApprovals,
 } from '../../../engine/approvals/approval.ts';
+import { setOfEntries } from '../../../engine/record/set.ts';
 
 const SIGNED = '2026-11-24T11:00:00Z';
 const OWN = { settingsDigest: 's', policiesDigest: 'p' };
@@ -58,3 +59,33 @@ it.each([
     expect(messagesOf(binding, '11:30')).toEqual([`${MISSING} ${what})`]);
   },
 );
+
+it('an author whom a forge names for a set of version 1 cannot approve the same objects in version 2', () => {
+  const entries = [{ id: '/ConfigMap/shop/a', apiVersion: 'v1', digest: 'a'.repeat(64) }];
+  const set = setOfEntries(entries, { application: 'web' });
+  const signed: Approval = {
+    ...{ id: 'signed', person: 'bob', environment: 'live', role: 'security', digest: set.digest },
+    ...{ projectDigest: 'current', time: SIGNED, expires: '2026-11-25T00:00:00Z', how: 'key' },
+  };
+  const imported = {
+    ...{ issuer: 'https://git.example', project: 'shop/web', number: '42', commit: 'c'.repeat(40) },
+    ...{ approver: { subject: '7', name: 'carol' }, authors: [], isAccepted: true, authorNames: ['bob'] },
+    via: 'merge-request',
+  } as const;
+  const given = [
+    signed,
+    { ...signed, id: 'import', person: 'carol', digest: setOfEntries(entries).digest, imported },
+  ];
+  const rules = [{ role: 'security', count: 1, from: ['bob'] }];
+  const { got, excluded } = countApprovals(
+    { rules, people: [{ name: 'bob' }], requester: 'asserted', projectDigest: 'current', given },
+    { environment: 'live', setDigest: set.digest, set, time: new Date(SIGNED), origin: { authors: [] } },
+  );
+  expect([got, excluded]).toEqual([
+    [],
+    [
+      { person: 'bob', why: 'author' },
+      { person: 'carol', why: 'set' },
+    ],
+  ]);
+});

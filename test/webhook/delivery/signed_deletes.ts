@@ -124,5 +124,8 @@ describe('the deletes that a server computes', () => {
     await world.deploy([web('1'), POLICY], WEB);
     await world.deploy([web('2')], { ...WEB, deletes: [POLICY] });
     expect([removals(world, [web('2')]), removals(world, [web('3')])]).toEqual([[POLICY_ID], []]);
+    // The object has moved to another application.
+    await world.deploy([POLICY], { application: 'network' });
+    expect(removals(world, [web('2')])).toEqual([]);
   });
 });

@@ -89,7 +89,7 @@ export const changePlan: Planner = async (site, visit, time) => {
     refuseIf(rejectRefusal(visitor, subject));
     const reason = requiredTextIn(form, 'comment', 'a rejection requires a reason');
     return {
-      draft: rejectionDraft({ set, role, reason }, context),
+      draft: rejectionDraft({ set, role, reason, outline: subject.outline }, context),
       ...{ title: `rejection of ${name}`, address, fields: { answer, role, comment: reason } },
       faultIn: ({ standing }, { id, person }) =>
         standing.approvals?.rejections?.some((one) => one.id === id && one.person === person)

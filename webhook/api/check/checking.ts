@@ -151,7 +151,12 @@ export async function checkSet(
   const chosen = facts.acceptsVersion2
     ? withSetVersion(change, rules, versionOptionsOf(request, environment, facts))
     : change;
-  const evaluation = withChangeMetadata(openEvaluator({ ...rules, schema }).review(chosen, facts), request);
+  const { binding, ...unbound } = openEvaluator({ ...rules, schema }).review(chosen, facts);
+  // An earlier countersign refuses a record with a field that it does not know, so its records bind the whole Project.
+  const evaluation = withChangeMetadata(
+    { ...unbound, ...(facts.acceptsVersion2 && binding && { binding }) },
+    request,
+  );
   const { heading, entries } = evaluation.set;
   const { decision } = evaluation;
   const isBundled = request.bundle === true && decision.verdict === 'allow';

@@ -16,7 +16,7 @@ const BINDING = {
   policiesDigest: { sha256: digestOfAll([POLICY.digest]) },
 };
 const approversDigest = {
-  sha256: digestOfAll(['bob', 'carol'].map((name) => credentialsDigest(shop.project, name))),
+  sha256: digestOfAll(['bob', 'carol', 'alice'].map((name) => credentialsDigest(shop.project, name))),
 };
 const bound = (approval: BundleOptions['approval'], record: object = approval ?? {}): Promise<Made> =>
   shop.bundle(OBJECTS, {
@@ -89,8 +89,15 @@ describe('a record that binds its environment', () => {
     const identities = [{ issuer: 'https://login.example', subject: '8f2c' }];
     for (const carol of [{ identities }, { keys: ['carol'] }, undefined])
       expect((await refusalOf({ project: peopleWith(carol) }))?.message).toBe(
-        `${OTHER}, in which an approver has other keys or logins`,
+        `${OTHER}, in which the requester or an approver has other keys or logins`,
       );
+  });
+
+  it('is refused if its check knew the requester as another person', async () => {
+    const people = (shop.project.people ?? []).filter(({ name }) => name !== 'alice');
+    expect((await refusalOf({ project: { ...ELSEWHERE, people } }))?.message).toBe(
+      `${OTHER}, in which the requester or an approver has other keys or logins`,
+    );
   });
 
   it('does not count an approver who has lost the role', async () => {
@@ -107,8 +114,14 @@ describe('a record that binds its environment', () => {
     expect(await Promise.all(messages)).toEqual([
       OTHER_POLICY,
       expect.stringContaining('bob approved for another version of the policies'),
-      expect.stringContaining('bob approved for another version of the Project'),
+      expect.stringContaining('bob approved for another version of the policies'),
     ]);
+  });
+
+  it('binds the whole Project if it was made for an earlier countersign, and still counts new approvals', async () => {
+    const made = await bound(BINDING, {});
+    expect(await refusalOf({}, made)).toBeUndefined();
+    expect((await refusalOf({ project: ELSEWHERE }, made))?.message).toBe(`${OTHER} (sha256:${PROJECT})`);
   });
 
   it('binds the whole Project if one of its approvals does', async () => {
