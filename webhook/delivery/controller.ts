@@ -46,6 +46,8 @@ export interface DeliveryControllerOptions extends Pick<TimekeeperOptions, 'serv
   readonly protection: () => ProtectionSettings;
   /** Whether the API server sends the writes of an object to the webhook. */
   readonly isSent: (id: string) => boolean;
+  /** False while the approved sets are loaded for the first time. Their objects would look like drift. Default: always true. */
+  readonly hasSets?: () => boolean;
   readonly log: Log;
   readonly now: () => Date;
 }
@@ -148,6 +150,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
     const environments = protectedEnvironments(protection);
     journal.follow(environments.map(timekeeper.timelineIdOf), [ledger.publicKey, ...earlierKeys(protection)]);
     await journal.catchUp();
+    const hasSets = options.hasSets?.() ?? true;
     if (!servesCluster || stopping.signal.aborted) return;
     // Without its timeline, every object of an environment would look unapproved.
     const isKnown = (one: Environment): boolean =>
@@ -156,7 +159,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
     inspector?.noteArrivals();
     for (const environment of environments) {
       await timekeeper.advance(environment, protection, isSentIn(environment, protection));
-      if (journal.trouble() === undefined) await inspector?.report(environment);
+      if (hasSets && journal.trouble() === undefined) await inspector?.report(environment);
     }
     lastWarning = undefined;
   }

@@ -160,6 +160,7 @@ export function openDeliveries(
       },
       protection: () => protection ?? first,
       isSent: registration.isSent,
+      hasSets: sources.hasLoaded,
       server: () => ({ staleSource: sources.stale(), account }),
     });
     await waitAtMost(controller.runOnce(), FIRST_MS);

@@ -47,12 +47,16 @@ export interface RecordSources {
   ages(): readonly SourceAge[];
   /** Why no new set may start: a source has failed for too long. Undefined if all are current. */
   stale(): Refusal | undefined;
+  /** False until each source was read once or has failed, and for at most ten minutes. Approved sets may be lacking until then. */
+  hasLoaded(): boolean;
   /** Reads each source now, without waiting for its next poll. Rejects if the thread fails. */
   catchUp(): Promise<void>;
   close(): Promise<void>;
 }
 
 const FIRST_MS = 60_000;
+/** A source that never runs out of new entries must not keep drift from being reported. */
+const LOADING_MS = 600_000;
 
 /** Opens the sources. The thread starts with the first Project that has sources or protected environments. */
 export function openRecordSources(options: RecordSourcesOptions): RecordSources {
@@ -69,6 +73,8 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   let pendingApprovals: Approvals | undefined;
   const inTurn = oneAtATime();
   let isClosed = false;
+  /** When the first load of the sources has ended, or counts as ended. */
+  let loadedMs = Infinity;
 
   const thread = openThread<SourcesRequest, SourcesResponse>({
     file: workerFile('sources_worker.ts', import.meta.url),
@@ -148,6 +154,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   return {
     ages: status.ages,
     stale: status.stale,
+    hasLoaded: () => performance.now() >= loadedMs,
     statements: () => statements,
     catchUp: async () => {
       for (const source of config?.sources ?? []) while (await poll(source, following.signal));
@@ -161,6 +168,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
       following.abort();
       following = new AbortController();
       const { signal } = following;
+      loadedMs = Math.min(loadedMs, performance.now() + LOADING_MS);
       const firsts = [
         repeat(review, EVERY_MS, signal),
         ...config.sources.map((source) => repeat(() => poll(source, signal), source.everyMs, signal)),
@@ -168,6 +176,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
       // A revocation from one source may affect the change bundles of another, so the results are fetched again after all first polls.
       const settled = Promise.all(firsts).then(async () => {
         while (!signal.aborted && (await review().catch(() => false)));
+        if (!signal.aborted) loadedMs = 0;
       });
       await waitAtMost(settled, FIRST_MS);
     },
