@@ -5,7 +5,7 @@ import { firstFew, plural } from '../../base/text.ts';
 import { HOUR_MS } from '../../base/units.ts';
 import type { GapResult } from '../../engine/delivery/drift/after_gap.ts';
 import type { Comparison, Drift, UnreadableResource } from '../../engine/delivery/drift/predicates.ts';
-import { unreadableText } from '../../engine/delivery/drift/words.ts';
+import { uncomparedText, unreadableText } from '../../engine/delivery/drift/words.ts';
 import type { TimelineScope } from '../../engine/delivery/timeline/statements.ts';
 import { openDrift, type Timeline } from '../../engine/delivery/timeline/timeline.ts';
 
@@ -60,7 +60,9 @@ function whyUnknown(
     return 'the server has no connection to the cluster';
   if (comparison === undefined) return 'the server has never compared the cluster';
   if (nowMs - Date.parse(heardAt) > ALIVE_MS) return `the server has signed nothing since ${heardAt}`;
-  if (comparison.result !== 'unknown' && comparison.counts.unreadable === 0) return undefined;
+  const { uncompared = 0, unreadable } = comparison.counts;
+  if (uncompared > 0 && unreadable === 0) return uncomparedText(uncompared);
+  if (comparison.result !== 'unknown' && unreadable === 0) return undefined;
   return `the server cannot read ${firstFew(comparison.unreadable.map(unreadableText), 3) || 'some resources'}`;
 }
 

@@ -40,5 +40,14 @@ const CHECKS: Readonly<Record<string, (object: Fields) => boolean>> = {
   'serving.knative.dev/Service': (service) => isObserved(service) && isTrue(service, 'Ready'),
 };
 
+/** Whether the controller of a StatefulSet or DaemonSet has made all its pods from the current template. They need not be available. */
+export const isUpdated = (object: Fields): boolean =>
+  object['kind'] === 'DaemonSet'
+    ? hasAll(object, count(object, 'desiredNumberScheduled'), 'updatedNumberScheduled')
+    : object['kind'] === 'StatefulSet' && hasAll(object, count(object, 'replicas'), 'updatedReplicas');
+
+export const hasFailed = (object: Fields): boolean =>
+  kindNameOf(object) === 'batch/Job' && isTrue(object, 'Failed');
+
 /** True for every object that is not a workload. A Job must have succeeded, unless it is approved as suspended. */
 export const isAvailable = (object: Fields): boolean => CHECKS[kindNameOf(object)]?.(object) ?? true;

@@ -45,7 +45,7 @@ export function explain(id: string, { content }: StoredObject, inspection: Inspe
   const owner = cluster.read(ownerId);
   if (!isStored(owner)) return owner === 'absent' ? 'orphan' : 'unknown';
   if (owner.content.uid !== ownerUid) return 'orphan';
-  const keys = [project, owner.content, owner.isAvailable];
+  const keys = [project, owner.content, owner.isAvailable || owner.isUpdated];
   return [...debugging, ...cachedPaths(content, keys, () => templatePaths(id, content, owner, inspection))];
 }
 
@@ -102,7 +102,7 @@ function templatePaths(
   inspection: Inspection,
 ): readonly string[] {
   const [made, template] = [unpack(content).value, unpack(owner.content).value];
-  if (!mustEqualTemplate(made, template, owner.isAvailable)) return [];
+  if (!mustEqualTemplate(made, template, owner.isAvailable || owner.isUpdated)) return [];
   return missingFromTemplate({ owner: template, made, mutations: declaredMutations(id, inspection) })
     .map(({ path }) => path)
     .filter((path) => WHAT_RUNS.test(path));

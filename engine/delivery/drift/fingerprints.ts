@@ -4,7 +4,7 @@
 // - An operator that may write a whole object. That content is no drift.
 // - A person who is on call, or who has broken the glass. Those values are drift, even where an autoscaler could have written them.
 import { hash } from 'node:crypto';
-import { at, isRecord, textAt } from '../../../base/json/fields.ts';
+import { at, type Fields, isRecord, textAt } from '../../../base/json/fields.ts';
 import { listIndexOf, parsePointer } from '../../../base/json/pointer.ts';
 import { exactText } from '../../record/canonical.ts';
 import type { WriteRequest } from '../actor/request.ts';
@@ -13,8 +13,9 @@ import { changesOfUpdate } from '../compare/index.ts';
 import type { Situation } from '../situation.ts';
 import { type DeliveryEvent, type EventOf, GONE, UNAPPROVED } from '../timeline/events.ts';
 import { nextTime, type Timeline } from '../timeline/timeline.ts';
-import { isSecretId } from './inspection.ts';
+import { type Inspection, isSecretId } from './inspection.ts';
 import type { Override } from './predicates.ts';
+import { fieldWritesOf } from './stored.ts';
 
 const fingerprintOf = (value: unknown): string =>
   value === undefined ? GONE : hash('sha256', exactText(value), 'base64url').slice(0, 16);
@@ -27,10 +28,34 @@ export const valueAtPointer = (object: unknown, pointer: string): unknown =>
 
 /** The fingerprint of an object as a change of the approved version with this digest, which is `''` if no set has the object. */
 export function contentFingerprint(object: unknown, version: string): string {
-  const { spec, ...content } = comparedContent(object);
-  // A scale changes the replicas in a request that does not contain the object.
-  const { replicas: _replicas, ...unscaled } = isRecord(spec) ? spec : {};
-  return fingerprintOf([version, content, unscaled]);
+  const { spec, metadata, ...content } = comparedContent(object);
+  // The webhook does not see the object when it is scaled, when its pod is bound to a node, or when its status is written.
+  const isPod = content['kind'] === 'Pod';
+  const byStatus = fieldWritesOf(object).filter(({ subresource }) => subresource === 'status');
+  const isByStatus = (key: string): boolean =>
+    key === REVISION || byStatus.some(({ fields }) => fields.includes(JSON.stringify(`f:${key}`)));
+  return fingerprintOf([
+    ...[version, content, without(metadata, (key) => key === 'labels' || key === 'annotations')],
+    without(spec, (key) => key === 'replicas' || (isPod && key === 'nodeName')),
+    without(at(metadata, 'labels'), (key) => isPod && key.startsWith('topology.kubernetes.io/')),
+    without(at(metadata, 'annotations'), isByStatus),
+  ]);
+}
+
+const REVISION = 'deployment.kubernetes.io/revision';
+
+const without = (fields: unknown, isLeftOut: (key: string) => boolean): Fields =>
+  Object.fromEntries(Object.entries(isRecord(fields) ? fields : {}).filter(([key]) => !isLeftOut(key)));
+
+/** A write is stored long before this time has passed since its admission. */
+const STORED_MS = 3_600_000;
+
+/** Drops the fingerprints of unapproved objects that are gone. Kubernetes does not send the webhook the deletions of its controllers. */
+export function forgetDeleted({ situation: { timeline, now }, cluster }: Inspection): void {
+  const before = new Date(now.getTime() - STORED_MS).toISOString();
+  for (const [id, { digest, time }] of timeline.permitted)
+    if (time < before && !timeline.claims.has(id) && (digest === GONE || cluster.read(id) === 'absent'))
+      timeline.permitted.delete(id);
 }
 
 /** Whether the timeline has this fingerprint for an object. */

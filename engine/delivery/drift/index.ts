@@ -9,6 +9,6 @@
 // - predicates.ts has the signed statements about drift.
 
 export { type DriftFinding, driftOf } from './drift.ts';
-export { overrideEvent, permittedEvent } from './fingerprints.ts';
+export { forgetDeleted, overrideEvent, permittedEvent } from './fingerprints.ts';
 export { type ClusterView, type Inspection, isSecretId, isStored, type ReadResult } from './inspection.ts';
 export { type StoredObject, storedObjectOf, unpack } from './stored.ts';

@@ -8,7 +8,7 @@ import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { exactText } from '../../record/canonical.ts';
 import { groupOf } from '../../schema/table.ts';
 import type { AdmittedObject } from '../actor/request.ts';
-import { isAvailable } from './available.ts';
+import { hasFailed, isAvailable, isUpdated } from './available.ts';
 
 /** An object without its status. The same content is the same value, so results can be cached by it. */
 export interface StoredContent {
@@ -28,6 +28,10 @@ export interface StoredObject {
   readonly content: StoredContent;
   /** False for a workload that does not run its current template yet. */
   readonly isAvailable: boolean;
+  /** True for a StatefulSet or DaemonSet whose pods were all made from its current template. */
+  readonly isUpdated: boolean;
+  /** True for a Job that has failed for good. */
+  readonly hasFailed: boolean;
 }
 
 /** Packs an object from the API server. The content of `before` is reused if only the status has changed. */
@@ -35,7 +39,12 @@ export function storedObjectOf(object: Fields, before?: StoredObject): StoredObj
   const text = textOf(withoutStatus(object));
   const digest = hash('sha256', text, 'base64url').slice(0, 22);
   const content = before?.content.digest === digest ? before.content : contentOf(object, text, digest);
-  return { content, isAvailable: isAvailable(object) };
+  return {
+    content,
+    isAvailable: isAvailable(object),
+    isUpdated: isUpdated(object),
+    hasFailed: hasFailed(object),
+  };
 }
 
 function contentOf(object: Fields, text: string, digest: string): StoredContent {

@@ -12,13 +12,20 @@ export const driftText = ({ id, kind, paths, manager, by, since }: Drift): strin
     `since ${since}`,
   ].join('; ');
 
+export const uncomparedText = (count: number): string =>
+  `${plural(count, 'approved object')} could not be compared with a change bundle`;
+
 /** The result of a comparison. It begins with `unknown` if the result is. */
 export function comparisonText({ result, counts }: Pick<Comparison, 'result' | 'counts'>): string {
-  const unread = `${plural(counts.unreadable, 'resource')} could not be read`;
+  const { uncompared = 0, unreadable } = counts;
+  const unread =
+    unreadable > 0
+      ? `${plural(unreadable, 'resource')} could not be read`
+      : uncompared > 0 && uncomparedText(uncompared);
   const secrets = counts.secrets > 0 ? ` (${plural(counts.secrets, 'Secret')} not read)` : '';
   if (result === 'same') return `nothing differed among ${plural(counts.objects, 'object')}${secrets}`;
-  if (result !== 'differs') return `unknown: ${unread}`;
-  return `${plural(counts.drift, 'object')} differed${counts.unreadable > 0 ? `, and ${unread}` : ''}`;
+  if (result !== 'differs') return `unknown: ${unread || 'the search for further kinds failed'}`;
+  return `${plural(counts.drift, 'object')} differed${unread ? `, and ${unread}` : ''}`;
 }
 
 /** Such as `deployments.apps in shop (forbidden)`. */

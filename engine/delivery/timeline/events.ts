@@ -9,6 +9,9 @@ export const GONE = '-';
 /** Used instead of a digest for an object whose content no record approves. */
 export const UNAPPROVED = '?';
 
+/** Used in a `stored` event instead of the digest of a Job that has failed. */
+export const failedRun = (digest: string): string => `!${digest}`;
+
 /** Pairs of an object's id and its digest, `GONE` or `UNAPPROVED`. */
 export type Digests = readonly (readonly [id: string, digest: string])[];
 

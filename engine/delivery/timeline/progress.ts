@@ -7,7 +7,7 @@ import { isApplied, readBack, versionOf } from '../drift/matching.ts';
 import { isHook, isJob, splitObjectId } from '../ids.ts';
 import type { Situation } from '../situation.ts';
 import { type AppliedPredicate, appliedSummary } from './applied.ts';
-import { type EventOf, GONE } from './events.ts';
+import { type EventOf, failedRun, GONE } from './events.ts';
 import { isInForce } from './timeline.ts';
 
 /** A statement that is due. */
@@ -83,7 +83,7 @@ const startedSets = ({ timeline, catalogue }: Situation): readonly StartedSet[] 
 /** The state of a set; undefined while it is too early to call it incomplete, and while a complete set is not ready. */
 function appliedOf(
   started: StartedSet,
-  extra: readonly string[],
+  leftovers: readonly string[],
   situation: Situation,
   evidence: Evidence,
 ): DueReport['applied'] | undefined {
@@ -105,6 +105,8 @@ function appliedOf(
   ).map((state) => states.get(state));
   const missing = [...(states.get('missing') ?? []), ...unreadable];
   const done = evidence.inspection === undefined ? 'admitted' : 'complete';
+  // The kinds that a complete set has removed may not be watched any more.
+  const extra = completeAt === undefined ? leftovers : [];
   const status = missing.length > 0 ? 'partial' : extra.length > 0 ? 'extra' : done;
   if ((before === 'complete' && status !== done) || !isDue(status, started, situation)) return undefined;
   const time = new Date(Math.max(situation.now.getTime(), Date.parse(start.time))).toISOString();
@@ -179,6 +181,7 @@ function storedState(
     const isRefused = since !== undefined && admitted?.digest === object.digest && admitted.time >= since;
     return isRefused && !wasStored ? 'missing' : 'unconfirmed';
   }
+  if (stored === 'absent' && timeline.stored.get(id)?.digest === failedRun(object.digest)) return 'unready';
   // An earlier release did not note the Jobs of its complete sets.
   const hasExpired = stored === 'absent' && (wasStored || summary?.startsWith('complete') === true);
   return isJob(id) && hasExpired ? 'unconfirmed' : 'missing';

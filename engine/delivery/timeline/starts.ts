@@ -7,7 +7,7 @@ import { isApplied, isStoredAs, versionOf } from '../drift/matching.ts';
 import { isHook, isJob } from '../ids.ts';
 import { ADOPTED, type Situation } from '../situation.ts';
 import type { DeliveryVerdict } from '../verdict.ts';
-import { type DeliveryEvent, type EventOf, GONE, type Start } from './events.ts';
+import { type DeliveryEvent, type EventOf, failedRun, GONE, type Start } from './events.ts';
 import { droppedBy, idsOf, replacedBy, startEvents, wantedBy } from './succession.ts';
 import { nextTime, type Timeline } from './timeline.ts';
 import { startFault, validityOf } from './validity.ts';
@@ -51,7 +51,7 @@ export function announcedStarts(inspection: Inspection, withinMs?: number): read
   const { timeline, catalogue } = situation;
   return openAnnouncements(timeline, situation.now, withinMs)
     .toSorted((a, b) => (a.time < b.time ? -1 : 1))
-    .flatMap(({ set: digest, record, how, time }) => {
+    .flatMap(({ set: digest, record, how, since, time }) => {
       const set = catalogue.recordsOf(digest).find((one) => one.record === record);
       if (set === undefined) return [];
       // The record was valid when the request was allowed. A revocation or a newer set since then still stops it.
@@ -60,9 +60,11 @@ export function announcedStarts(inspection: Inspection, withinMs?: number): read
         ['start', 'rollback'].includes(validityOf(set, id, then, { mayRollBack: how === 'rolled-back' }).is);
       // A hook runs before the other objects, and may fail. The earlier set must then stay in force, because nothing of it has changed.
       const changed = changedBy(set, situation);
-      const lasting = changed.filter((id) => !isHookOf(set, id));
+      const lasting = changed.filter((id) => !isHookFor(set, id, situation));
       const isProof = (id: string): boolean =>
         timeline.seen.get(id)?.digest === (wantedBy(set, id) ?? GONE) &&
+        // An object that was gone before, such as the hook of the earlier set, shows nothing of this set.
+        (set.objects.has(id) || (timeline.seen.get(id)?.time ?? '') >= since) &&
         // Without the right to read, the order of sets is kept by admissions. The set then never becomes complete.
         (isConfirmed(id, set, inspection) || inspection.cluster.read(id) === 'forbidden') &&
         mayStart(wantedBy(set, id) === undefined ? undefined : id);
@@ -110,6 +112,10 @@ export function readBackEvents({ set, how }: DueStart, inspection: Inspection): 
 const isHookOf = ({ objects }: ApprovedSet, id: string): boolean =>
   [objects.get(id) ?? []].flat().some(isHook);
 
+/** Whether an object is a hook of this set, or a hook of another set that this one drops. */
+const isHookFor = (set: ApprovedSet, id: string, { catalogue }: Situation): boolean =>
+  (set.objects.has(id) ? [set] : catalogue.listing(id)).some((one) => isHookOf(one, id));
+
 /** The objects that a set would change, add, delete or drop. */
 const changedBy = (set: ApprovedSet, situation: Situation): readonly string[] => [
   ...idsOf(set).filter((id) => situation.timeline.claims.get(id)?.digest !== wantedBy(set, id)),
@@ -133,7 +139,10 @@ function isConfirmed(id: string, set: ApprovedSet, inspection: Inspection): bool
 const isJustStored = (id: string, { digest }: ApprovedSet, { stored, admitted }: Timeline): boolean =>
   (stored.get(id)?.time ?? '') >= (admitted.get(digest)?.since ?? '~');
 
-/** Whether the cluster has all of a set. A Secret must have been admitted, and an unchanged hook or Job need not exist. */
+/**
+ * Whether the cluster has all of a set. A Secret must have been admitted, and an unchanged hook or Job need not exist. Neither need a
+ * changed hook if the set changes other objects, because a hook may be gone already, or run only for a test.
+ */
 function isWhole(set: ApprovedSet, inspection: Inspection): boolean {
   const { situation } = inspection;
   const { claims, seen } = situation.timeline;
@@ -145,8 +154,12 @@ function isWhole(set: ApprovedSet, inspection: Inspection): boolean {
   };
   const isIdleHook = (id: string): boolean => {
     const object = set.objects.get(id);
-    return object !== undefined && claims.get(id)?.digest === object.digest && (isJob(id) || isHook(object));
+    if (object === undefined) return false;
+    return isChanged(id) ? isHook(object) && changesOthers() : isJob(id) || isHook(object);
   };
+  const isChanged = (id: string): boolean => claims.get(id)?.digest !== wantedBy(set, id);
+  const changesOthers = (): boolean =>
+    [...set.objects].some(([id, object]) => isChanged(id) && !isHook(object));
   return idsOf(set).every(isDone) && droppedBy(set, replacedBy(set, situation), situation).every(isDone);
 }
 
@@ -159,8 +172,9 @@ export function storedEvent(id: string, inspection: Inspection): DeliveryEvent |
     .find((one) => (isJob(id) || isHook(one.object)) && isStoredAs(one, inspection));
   const [stored, admitted] = [timeline.stored.get(id), timeline.seen.get(id)];
   if (version === undefined) return undefined;
-  const isKnown = stored?.digest === version.object.digest && stored.time >= (admitted?.time ?? '');
-  return isKnown
-    ? undefined
-    : { kind: 'stored', time: nextTime(timeline, now), objects: [[id, version.object.digest]] };
+  const read = inspection.cluster.read(id);
+  const hasFailed = isStored(read) && read.hasFailed && !isHook(version.object);
+  const digest = hasFailed ? failedRun(version.object.digest) : version.object.digest;
+  const isKnown = stored?.digest === digest && stored.time >= (admitted?.time ?? '');
+  return isKnown ? undefined : { kind: 'stored', time: nextTime(timeline, now), objects: [[id, digest]] };
 }

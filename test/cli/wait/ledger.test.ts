@@ -11,7 +11,7 @@ import { ledgerSource } from '../../../cli/wait/statements.ts';
 import type { DriftPredicate } from '../../../engine/delivery/drift/predicates.ts';
 import type { Goal } from '../../../engine/delivery/gitops/progress/reported.ts';
 import type { AppliedPredicate } from '../../../engine/delivery/timeline/applied.ts';
-import type { DeliveryEvent } from '../../../engine/delivery/timeline/events.ts';
+import { type DeliveryEvent, GONE } from '../../../engine/delivery/timeline/events.ts';
 import {
   appliedStatement,
   driftStatement,
@@ -46,7 +46,7 @@ const args: Args = {
 
 let count = 0;
 /** An environment of its own in the ledger. The record of its set is from minute 10. */
-function story() {
+function story(digest = 'approved') {
   const environment = `production-${++count}`;
   const append = async (statement: string, signer = webhook) =>
     ledger.enter(await signEntry(Buffer.from(statement), signer));
@@ -89,7 +89,7 @@ function story() {
     },
     async seen(cluster: AppliedPredicate['cluster'] = {}, countsDenials = true, goal: Goal = 'complete') {
       const change = {
-        ...{ environment, set: SET, record: RECORD, time: at(10), objects: new Map([[WEB, 'approved']]) },
+        ...{ environment, set: SET, record: RECORD, time: at(10), objects: new Map([[WEB, digest]]) },
         ...{ id: 'r1', listing: '', revision: undefined, refusal: undefined, files: undefined },
       };
       const source = await ledgerSource(args, { change, cluster, countsDenials, goal, found: undefined }, io);
@@ -176,6 +176,15 @@ describe('the statements about a set', () => {
     );
     await drifts(15, { ended: [{ id: WEB, since: at(13) }] });
     expect(await seen()).toBe(COMPLETE);
+  });
+
+  it('are no success while an object that the set deletes is back', async () => {
+    const { seen, reports, drifts } = story(GONE);
+    await reports(12);
+    await drifts(13, { began: [{ kind: 'unapproved', since: at(13), paths: [], id: WEB }] });
+    expect(await seen()).toBe(
+      `partial: the set was complete, but 1 of its objects has drifted\ndrift: ${WEB} is unapproved; since ${at(13)}\nnext: apply the set again`,
+    );
   });
 
   it('stop counting when the set is replaced, until a rollback is complete', async () => {

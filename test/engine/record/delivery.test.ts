@@ -84,6 +84,11 @@ describe('the outcome of a delivery statement', () => {
       `1 object differed, after the gap between ${time(10)} and ${time(20)}`,
     ],
     [comparison('unknown', { unreadable: 2 }), 'unknown: 2 resources could not be read'],
+    [comparison('unknown', {}), 'unknown: the search for further kinds failed'],
+    [
+      comparison('differs', { drift: 1, uncompared: 2 }),
+      '1 object differed, and 2 approved objects could not be compared with a change bundle',
+    ],
     [comparison('fine', {}), undefined],
     [
       statementOf('applied', { status: 'partial', counts: { missing: 2, extra: 0 }, cluster: { uid: 'u' } }),

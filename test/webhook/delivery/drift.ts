@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Drift: stored objects that differ from the sets in force.
 import { describe, expect, it } from '@jest/globals';
+import { forgetDeleted } from '../../../engine/delivery/drift/index.ts';
 import { DRIFT_TYPE } from '../../../engine/delivery/drift/predicates.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { config, job, POLICY, web } from './things.ts';
@@ -150,6 +151,48 @@ describe('drift', () => {
     expect(await world.drift()).toEqual(found);
     await world.apply(config('a', '3', { labels: { a: 'b' } }), { user: 'op' });
     expect(await world.drift()).toEqual([`${CHANGED} /metadata/labels/a`, found[1]]);
+  });
+
+  it("is not caused by the binding of an operator's pod, which is forgotten once it is gone", async () => {
+    const world = await withSet([config('a')], { project: { derived: [{ user: 'op', kinds: ['Pod'] }] } });
+    const pod = (image: string, metadata: JsonObject = {}, spec: JsonObject = {}): Thing =>
+      thing('v1', 'Pod', { name: 'task', ...metadata }, { containers: [{ name: 'a', image }], ...spec });
+    const fieldsV1 = { 'f:metadata': { 'f:annotations': { 'f:cni/address': {} } } };
+    const bound = {
+      ...{ labels: { 'topology.kubernetes.io/zone': 'a' }, annotations: { 'cni/address': '10.0.0.1' } },
+      managedFields: [{ manager: 'cni', subresource: 'status', fieldsV1 }],
+    };
+    const remembered = (): readonly string[] => {
+      forgetDeleted(world.inspection());
+      return [...world.inspection().situation.timeline.permitted.keys()];
+    };
+    await world.apply(pod('task:1'), { user: 'op' });
+    await world.plant(pod('task:1', bound, { nodeName: 'node-1' }));
+    world.pass(2);
+    expect([remembered(), await world.drift()]).toEqual([['/Pod/shop/task'], []]);
+    await world.plant(pod('task:2', bound, { nodeName: 'node-1' }));
+    expect(await world.drift()).toEqual(['unapproved /Pod/shop/task']);
+    world.stored.delete('v1/Pod/task');
+    expect(remembered()).toEqual([]);
+  });
+
+  it.each([
+    ['while it is rolled out', 0, []],
+    [
+      'that is updated, although no pod is available',
+      1,
+      ['changed /Pod/shop/web-0 /spec/containers/0/image'],
+    ],
+  ])('is judged in the pod of a StatefulSet %s', async (_when, updatedReplicas, expected) => {
+    const set = { ...web('1'), kind: 'StatefulSet' };
+    const world = await withSet([set]);
+    const status = { observedGeneration: 1, replicas: 1, updatedReplicas };
+    await world.plant({ ...set, metadata: { ...set.metadata, uid: 'web' }, status });
+    const containers = [{ name: 'web', image: 'registry.example/web:2' }];
+    await world.plant(
+      thing('v1', 'Pod', { name: 'web-0', ...ownedBy('apps/v1', 'StatefulSet', 'web') }, { containers }),
+    );
+    expect(await world.drift()).toEqual(expected);
   });
 
   it('is found in a pod that differs from its owner, or has no owner that makes pods', async () => {

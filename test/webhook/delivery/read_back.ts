@@ -2,6 +2,7 @@
 // Sets start, and become complete and ready, by what the server reads back.
 import { describe, expect, it } from '@jest/globals';
 import { APPLIED_TYPE, type AppliedPredicate } from '../../../engine/delivery/timeline/applied.ts';
+import { approvedTargets } from '../../../webhook/delivery/cluster/targets.ts';
 import { config, job, POLICY, secret, web } from './things.ts';
 import { openWorld, rulesOf, type Thing, type World, type WorldOptions } from './world.ts';
 
@@ -66,6 +67,27 @@ describe('the start of a set on a server that reads its cluster', () => {
     await world.remove(job('2', HOOK));
     const third = await world.deploy([web('1'), job('3', HOOK)]);
     expect(world.inForce()).toEqual([third.digest]);
+  });
+
+  it('does not follow from a request and a dropped object that was gone before', async () => {
+    const world = await open();
+    const first = await world.deploy([web('1'), job()]);
+    await world.remove(job());
+    await world.publish([web('2')]);
+    await world.apply(web('2'), { isRefused: true });
+    await world.tend();
+    expect(world.inForce()).toEqual([first.digest]);
+  });
+
+  it('does not wait for a changed hook if the cluster has the other changes', async () => {
+    const world = await open();
+    const first = await world.deploy([web('1')]);
+    await world.publish([web('1'), job('1', HOOK)]);
+    await world.tend();
+    expect(world.inForce()).toEqual([first.digest]);
+    await world.plant(web('2'));
+    const third = await world.publish([web('2'), job('2', HOOK)]);
+    expect([await world.drift(), world.inForce()]).toEqual([[], [third.digest]]);
   });
 
   it('follows from a stored deletion of a dropped object', async () => {
@@ -176,6 +198,22 @@ describe('the report of a server that reads its cluster', () => {
     ]);
   });
 
+  it.each([
+    ['Complete', true],
+    ['Failed', false],
+  ])('remembers the condition %s of a Job that has expired', async (type, isReady) => {
+    const world = await open();
+    await world.publish([job(), POLICY]);
+    await world.apply(job());
+    await world.plant({ ...job(), status: { conditions: [{ type, status: 'True' }] } });
+    await world.apply(POLICY);
+    world.stored.delete('batch/v1/Job/migrate');
+    await world.tend();
+    expect(statements(world).map(({ status, readyAt }) => [status, readyAt !== undefined])).toEqual([
+      ['complete', isReady],
+    ]);
+  });
+
   it('misses a Secret that was not admitted, and a hook or a Job that was refused', async () => {
     const world = await open();
     await world.publish([secret({ a: 'AA==' }), config('hook', '1', HOOK), job(), POLICY]);
@@ -184,6 +222,31 @@ describe('the report of a server that reads its cluster', () => {
     expect(await overdue(world)).toEqual([
       ['partial', '/ConfigMap/shop/hook', '/Secret/shop/database', 'batch/Job/shop/migrate'],
     ]);
+  });
+
+  it('says ready although the kind of a removed object is not watched any more', async () => {
+    const world = await open();
+    await world.deploy([web('1'), POLICY]);
+    await world.deploy([web('2')]);
+    await world.remove(POLICY);
+    await world.tend();
+    world.forbidden.add('NetworkPolicy');
+    await world.plant(running(web('2'), {}));
+    await world.tend();
+    expect(statements(world).map(({ readyAt }) => readyAt !== undefined)).toEqual([false, true]);
+  });
+
+  it('rests on a watch of what a rollback removes, until the set is complete again', async () => {
+    const world = await open();
+    const kinds = () => approvedTargets(world.inspection().situation).map(({ kind }) => kind);
+    await world.deploy([web('1')]);
+    await world.tend();
+    await world.deploy([web('2'), POLICY]);
+    await world.apply(web('1'), { user: 'gitops' });
+    expect(kinds()).toEqual(['Deployment', 'NetworkPolicy']);
+    await world.remove(POLICY, { user: 'gitops' });
+    await world.tend();
+    expect(kinds()).toEqual(['Deployment']);
   });
 
   it('is extra while an admitted deletion has not happened', async () => {

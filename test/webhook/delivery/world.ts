@@ -220,6 +220,7 @@ export async function openWorld(options: WorldOptions = {}) {
 
     return {
       beginApply,
+      inspection,
       heldSets: () => heldSetsOf(timekeeper.situationOf(environment, protection)),
       apply: async (thing: Thing, asking?: Asking) => (await beginApply(thing, asking))(),
       remove: async (thing: Thing, asking: Asking = {}) => {

@@ -4,6 +4,7 @@
 import type { Environment } from '../../../engine/config/project.ts';
 import type { Definitions } from '../../../engine/delivery/compare/index.ts';
 import {
+  forgetDeleted,
   type Inspection,
   isSecretId,
   isStored,
@@ -100,8 +101,9 @@ export function openInspector(options: InspectorOptions): Inspector {
       mirror.read(id),
       [...timeline.started.values()].map(({ time }) => time).sort(),
     ];
-    if (!isStored(stored) || since === undefined || stored.content.createdMs <= Date.parse(since))
-      return false;
+    const isNew = isStored(stored) && stored.content.createdMs > Date.parse(since ?? '');
+    // A rollback or a snapshot can move the first start to a later time. That must not end drift.
+    if (!isNew && timeline.drift.get(id)?.drift === undefined) return false;
     return !environments().some(
       (one) => one.name !== environment.name && situationOf(one).timeline.claims.has(id),
     );
@@ -139,6 +141,7 @@ export function openInspector(options: InspectorOptions): Inspector {
         ]
       : [...changed];
     changed.clear();
+    if (isFull) forgetDeleted(inspection);
     const scope = timekeeper.timelineIdOf(environment);
     await state.drift.report(
       ids.filter((id) => !isSecretId(id)),

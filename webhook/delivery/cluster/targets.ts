@@ -8,7 +8,7 @@ import type { Situation } from '../../../engine/delivery/situation.ts';
 import { GONE } from '../../../engine/delivery/timeline/events.ts';
 import { openAnnouncements } from '../../../engine/delivery/timeline/starts.ts';
 import { idsOf } from '../../../engine/delivery/timeline/succession.ts';
-import { isInForce, openDrift } from '../../../engine/delivery/timeline/timeline.ts';
+import { isInForce, openDrift, type Timeline } from '../../../engine/delivery/timeline/timeline.ts';
 import { recordFault, startFault } from '../../../engine/delivery/timeline/validity.ts';
 import type { Target } from './discovery.ts';
 import { targetKey } from './mirror.ts';
@@ -37,6 +37,18 @@ export const usualTargets = (namespaces: ReadonlySet<string>): readonly Target[]
     (namespace === '' ? WITHOUT_NAMESPACE : IN_EACH_NAMESPACE).map((kind) => ({ ...kind, namespace })),
   );
 
+/**
+ * Whether an object that a set removes may still exist. Neither a report from before a rollback confirms the removal, nor one of an
+ * earlier release, which lacks `completeAt`. A set that ended before it was complete leaves its removals open.
+ */
+function awaitsRemoval(id: string, set: string, timeline: Timeline): boolean {
+  const reported = timeline.reported.get(set);
+  const isCurrent = reported !== undefined && reported.time >= (timeline.started.get(set)?.time ?? '');
+  const [status, , , completeAt] = isCurrent ? reported.summary.split(' ') : [];
+  if (isInForce(timeline, set)) return completeAt === undefined;
+  return timeline.started.has(set) && status !== 'complete' && timeline.seen.get(id)?.digest !== GONE;
+}
+
 /** The targets of the objects that are approved, that may be applied next, that must still be deleted, or that are drift. */
 export function approvedTargets(situation: Situation): readonly Target[] {
   const { catalogue, timeline, now } = situation;
@@ -49,9 +61,8 @@ export function approvedTargets(situation: Situation): readonly Target[] {
     const target = { group, kind, namespace, version: apiVersion?.split('/').at(-1) ?? usual?.version };
     targets.set(targetKey(target), target);
   };
-  const isOpen = (set: string): boolean =>
-    isInForce(timeline, set) && timeline.reported.get(set)?.summary.startsWith('complete') !== true;
-  for (const [id, { digest, set }] of timeline.claims) if (digest !== GONE || isOpen(set)) add(id, digest);
+  for (const [id, { digest, set }] of timeline.claims)
+    if (digest !== GONE || awaitsRemoval(id, set, timeline)) add(id, digest);
   for (const { id } of openDrift(timeline)) add(id, timeline.claims.get(id)?.digest);
   const announced = openAnnouncements(timeline, now).map(({ record }) => record);
   for (const set of catalogue.sets) {

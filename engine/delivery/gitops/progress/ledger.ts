@@ -4,7 +4,7 @@
 import { at, listAt, textAt, textsAt } from '../../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../../base/json/parse.ts';
 import type { ListedObjects } from '../../../record/listing.ts';
-import { isNamespace } from '../../ids.ts';
+import { idInCluster, isNamespace } from '../../ids.ts';
 import { APPLIED_TYPE, type AppliedPredicate } from '../../timeline/applied.ts';
 import { GONE } from '../../timeline/events.ts';
 import { readEvents } from '../../timeline/statements.ts';
@@ -25,8 +25,8 @@ export interface AwaitedSet {
 
 export const awaitedObjects = ({ objects, deletes = [] }: ListedObjects): AwaitedSet['objects'] =>
   new Map([
-    ...deletes.map((id) => [id, GONE] as const),
-    ...objects.map(({ id, digest }) => [id, digest.sha256] as const),
+    ...deletes.map((id) => [idInCluster(id), GONE] as const),
+    ...objects.map(({ id, digest }) => [idInCluster(id), digest.sha256] as const),
   ]);
 
 type Cluster = AppliedPredicate['cluster'];
@@ -78,8 +78,8 @@ export function ledgerProgress(
   for (const event of here.flatMap(({ events }) => events)) applyEvent(timeline, event);
   const predicate = at(report, 'predicate');
   const outdated = withoutReport(timeline, predicate, awaited);
-  const drift = openDrift(timeline).filter(
-    ({ id, kind }) => kind !== 'unapproved' && awaited.objects.has(id),
+  const drift = openDrift(timeline).filter(({ id, kind }) =>
+    kind === 'unapproved' ? awaited.objects.get(id) === GONE : awaited.objects.has(id),
   );
   const stated = outdated ?? reportedProgress(predicate, drift, goal);
   const hasArrived =

@@ -18,7 +18,7 @@ const withDetails = (details: readonly string[]) => (details.length === 0 ? {} :
 
 /**
  * The progress that a report states.
- * @param drift the objects of the set that are changed or missing now
+ * @param drift the objects of the set that are changed or missing now, or are back after their deletion
  */
 export function reportedProgress(report: unknown, drift: readonly Drift[], goal: Goal): Progress {
   const status = textAt(report, 'status');
