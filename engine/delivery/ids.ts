@@ -3,12 +3,34 @@
 // treats these specially when one approved set replaces another.
 import { textAt } from '../../base/json/fields.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
+import { kindOf, kindsOfGroup } from '../schema/table.ts';
 import type { ApprovedObject } from './bundle/set.ts';
 
 /** The parts of `<group>/<Kind>/<namespace>/<name>`. A name may contain a slash, although Kubernetes refuses most such names. */
 export function splitObjectId(id: string): { group: string; kind: string; namespace: string; name: string } {
   const [group = '', kind = '', namespace = '', ...name] = id.split('/');
   return { group, kind, namespace, name: name.join('/') };
+}
+
+const clusterKinds = new Map<string, readonly string[]>();
+
+function clusterKindsOf(group: string): readonly string[] {
+  const kinds =
+    clusterKinds.get(group) ??
+    kindsOfGroup(group).flatMap(({ apiVersion, kind }) =>
+      kindOf(apiVersion, kind)?.isNamespaced ? [] : [kind],
+    );
+  clusterKinds.set(group, kinds);
+  return kinds;
+}
+
+/**
+ * The id under which the cluster knows a listed object. Charts often state a namespace for a built-in kind that has none, such as a
+ * ClusterRole. The listing keeps that namespace, but the API server removes it.
+ */
+export function idInCluster(id: string): string {
+  const { group, kind, namespace, name } = splitObjectId(id);
+  return namespace !== '' && clusterKindsOf(group).includes(kind) ? [group, kind, '', name].join('/') : id;
 }
 
 export const isNamespace = (id: string): boolean => id.startsWith('/Namespace//');

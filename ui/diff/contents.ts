@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the objects of a recorded set in the stored inputs or in a change bundle, and renders them as YAML lines for a diff. An object is
 // shown only if it matches its digest in the record. The "normal form" is the canonical JSON that this digest covers.
+
 import { hash } from 'node:crypto';
 import { at, isRecord } from '../../base/json/fields.ts';
+import { idInCluster } from '../../engine/delivery/ids.ts';
 import { objectId } from '../../engine/evaluate/decide/finding.ts';
 import { parseExact } from '../../engine/record/canonical.ts';
 import { normalFormOf } from '../../engine/record/normal.ts';
@@ -34,7 +36,7 @@ export function openObjectLines(state: string, { decision, bundled }: Side): Obj
     return stored.get(id)?.();
   };
   return (id, digest) => {
-    const form = bundled?.get(id) ?? storedForm(id);
+    const form = bundled?.get(idInCluster(id)) ?? storedForm(id);
     return form !== undefined && hash('sha256', form) === digest
       ? linesOfForm(form, credentialsIn(decision, id))
       : undefined;

@@ -2,6 +2,7 @@
 // The timeline is the webhook's memory of one protected environment: which approved sets are in force, which set decides each object, and
 // which content was last admitted. It is built from events, and the latest event for each key wins.
 import type { Drift } from '../drift/predicates.ts';
+import { idInCluster } from '../ids.ts';
 import { type DeliveryEvent, type EventOf, GONE } from './events.ts';
 
 /** The set that decides the content of an object. `digest` is `GONE` if the object should not exist. */
@@ -87,8 +88,14 @@ export function applyEvent(timeline: Timeline, event: DeliveryEvent): void {
       keepLatest(timeline.replaced, event.set, event);
       break;
     case 'claimed':
+      // Earlier releases claimed an object under the id of its listing.
       for (const [id, digest] of event.objects)
-        keepLatest(timeline.claims, id, { digest, set: event.set, time, approvedAt: event.approvedAt });
+        keepLatest(timeline.claims, idInCluster(id), {
+          digest,
+          set: event.set,
+          time,
+          approvedAt: event.approvedAt,
+        });
       break;
     case 'seen':
     case 'stored':

@@ -79,12 +79,12 @@ function whyUnprotected(
 ): string | undefined {
   const group = groupOf(apiVersion);
   if (group === 'admissionregistration.k8s.io') return 'Kubernetes sends its kind to no webhook';
-  if (namespace === undefined && isProtectedByName({ group, kind })) return undefined;
+  const isNamespaced = kindOf(apiVersion, kind)?.isNamespaced ?? namespace !== undefined;
+  if (!isNamespaced && isProtectedByName({ group, kind })) return undefined;
   if (isNeverProtected({ group, resource: pluralOf(kind) }))
     return 'a cluster must be able to write its kind while the webhook is down';
   if (group === '' && kind === 'Namespace') return whyOutside(name, protects);
-  if (kindOf(apiVersion, kind)?.isNamespaced ?? namespace !== undefined)
-    return namespace === undefined ? undefined : whyOutside(namespace, protects);
+  if (isNamespaced) return namespace === undefined ? undefined : whyOutside(namespace, protects);
   if (protects.clusterScoped !== true) return 'it has no namespace and the environment is not clusterScoped';
   return isClusterResource({ group, kind }) ? undefined : 'its kind is not sent to the webhook';
 }

@@ -29,6 +29,7 @@ describe('an object of a protected environment', () => {
     [ROLE, 'it has no namespace and the environment is not clusterScoped'],
     ['networking.k8s.io/IPAddress//a', VITAL],
     ['apiregistration.k8s.io/APIService//a', undefined],
+    ['apiregistration.k8s.io/APIService/shop/a', undefined],
     ['shop.example/Pool//a', undefined],
     ['/Namespace//shop', undefined],
     ['/Secret/shop/a', undefined],
