@@ -67,7 +67,13 @@ function checkApproved(context: DeliveryContext): DeliveryVerdict {
   if (request.operation === 'DELETE' || request.object === undefined) return checkDelete(context);
   const isReader = ({ value }: AdmittedObject): boolean =>
     isReaderBinding(request.id, value, context.situation.account);
-  if (isReader(request.object) && isReader(request.old ?? request.object))
+  // A new one must not take the name of an approved RoleBinding, which no update could restore.
+  const takesName = (): boolean =>
+    request.old === undefined &&
+    context.situation.catalogue
+      .listing(request.id)
+      .some((set) => set.refusal === undefined && set.objects.has(request.id));
+  if (isReader(request.object) && isReader(request.old ?? request.object) && !takesName())
     return { findings: [passed('reader', 'this RoleBinding only lets the webhook read objects back')] };
   return request.subResource === 'scale'
     ? checkScale(request.object, context)

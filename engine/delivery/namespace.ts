@@ -34,6 +34,8 @@ function bareNamespace(name: string): AdmittedObject {
 
 function addsOnlyItsName({ name, object, old = bareNamespace(name) }: WriteRequest): boolean {
   if (object === undefined || at(object.value, 'metadata', 'labels', 'name') !== name) return false;
+  // An approved label `name` may have another value, by which network policies select the namespace.
+  if (at(old.value, 'metadata', 'labels', 'name') !== undefined) return false;
   const paths = changesOfUpdate(old, object, []).map(({ path }) => path);
   return isDeepStrictEqual(paths, ['/metadata/labels/name']);
 }

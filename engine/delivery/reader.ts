@@ -13,7 +13,8 @@ export interface ServerAccount {
 export const readerRoleOf = ({ name }: ServerAccount): string => `${name}-reader`;
 
 /**
- * Whether an object is a RoleBinding of that role to the webhook's account, and to nobody else.
+ * Whether an object is a RoleBinding of that role to the webhook's account, and to nobody else. It must have no owner, because Kubernetes
+ * deletes an object whose owner is gone, and the server could then no longer find drift.
  * @param id `<group>/<Kind>/<namespace>/<name>`
  * @param account undefined if the server has no connection to its cluster
  */
@@ -23,6 +24,7 @@ export function isReaderBinding(id: string, object: unknown, account: ServerAcco
   return (
     textAt(object, 'roleRef', 'kind') === 'ClusterRole' &&
     textAt(object, 'roleRef', 'name') === readerRoleOf(account) &&
+    listAt(object, 'metadata', 'ownerReferences').length === 0 &&
     subjects.length === 1 &&
     textAt(subjects[0], 'kind') === 'ServiceAccount' &&
     textAt(subjects[0], 'namespace') === account.namespace &&

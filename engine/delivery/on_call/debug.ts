@@ -54,11 +54,19 @@ function isImageOf(entry: string, image: string): boolean {
   return `${given.repository}/`.startsWith(`${listed.repository}/`);
 }
 
+/** A debug container shares these with its pod. As root, it could then stop the node's processes or change its network. */
+const NODE_NAMESPACES = ['hostPID', 'hostNetwork', 'hostIPC'];
+
 /** The denials of the ephemeral containers that a request adds. Empty if all of them are allowed. */
 export function debugFaults(
   { old, object }: WriteRequest,
   images: readonly string[],
 ): readonly DeliveryFinding[] {
+  const shared = NODE_NAMESPACES.find((key) => at(object?.value, 'spec', key) === true);
+  if (shared !== undefined) {
+    const message = `onCall does not allow debug in a pod with ${shared}, because the container would reach the node`;
+    return [denied('on-call', { message, remedy: 'use kubectl exec, or a break-glass' }, `/spec/${shared}`)];
+  }
   const stored = listAt(old?.value, 'spec', 'ephemeralContainers');
   return listAt(object?.value, 'spec', 'ephemeralContainers').flatMap((container, index) => {
     if (stored.some((one) => isSameJson(one, container))) return [];

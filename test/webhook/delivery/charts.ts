@@ -2,7 +2,10 @@
 // The requests of ordinary charts that match no approved object: Helm's Namespace, the writes of hooks, and deletions for immutable fields.
 import { describe, expect, it } from '@jest/globals';
 import type { StoredObjects } from '../../../engine/delivery/actor/derive/index.ts';
+import { removalsOf } from '../../../engine/delivery/timeline/removals.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
+import { listSet } from '../../../engine/record/set.ts';
+import { documentOf } from '../../engine/evaluator.ts';
 import { config, job, secret, web } from './things.ts';
 import { openWorld, rulesOf, type Thing } from './world.ts';
 
@@ -30,6 +33,15 @@ describe('the Namespace of helm --create-namespace', () => {
     ]);
   });
 
+  it('does not change an approved label of the same key', async () => {
+    const world = await openWorld();
+    await world.deploy([namespace({ name: 'frontend' }), web()]);
+    expect(rulesOf(await world.apply(namespace({ name: 'shop' })))).toEqual([
+      'content',
+      'content /metadata/labels/name',
+    ]);
+  });
+
   it('does not take the place of an approved Namespace, but may add its name to it', async () => {
     const world = await openWorld();
     await world.publish([namespace({ tier: 'a' }), web()]);
@@ -40,6 +52,74 @@ describe('the Namespace of helm --create-namespace', () => {
       await apply({ tier: 'a', name: 'other' }),
       await apply({ tier: 'a', name: 'shop' }),
     ]).toEqual(['content', 'approved', 'content', 'approved']);
+  });
+});
+
+describe('a ClusterRole whose manifest states a namespace', () => {
+  const role = (verb: string, metadata: JsonObject = {}): Thing => ({
+    ...{
+      apiVersion: 'rbac.authorization.k8s.io/v1',
+      kind: 'ClusterRole',
+      metadata: { name: 'web', ...metadata },
+    },
+    rules: [{ apiGroups: [''], resources: ['pods'], verbs: [verb] }],
+  });
+  const WEB = { application: 'web', version: 2 } as const;
+
+  it('is admitted, kept and deleted under its id in the cluster, and its set keeps its digest', async () => {
+    const world = await openWorld();
+    const stated = role('get', { namespace: 'shop' });
+    const send = async (request: object) => rulesOf(await world.send(stated, { namespace: '', ...request }));
+    const set = await world.publish([stated], WEB);
+    const listed = listSet([documentOf(stated)], false, { heading: { application: 'web' } });
+    expect(set.digest).toBe(listed.digest);
+    expect(await send({ operation: 'CREATE', object: role('get') })).toEqual(['approved']);
+    expect(await send({ operation: 'CREATE', object: role('list') })).toEqual([
+      'content',
+      'content /rules/0/verbs/0',
+    ]);
+    expect(await send({ operation: 'DELETE', oldObject: role('get') })).toEqual(['delete']);
+    expect(removalsOf(listed, world.heldSets(), true)).toEqual([]);
+    await world.publish([web()], { ...WEB, deletes: [stated] });
+    expect(await send({ operation: 'DELETE', oldObject: role('get') })).toEqual(['approved']);
+  });
+});
+
+describe('a caBundle from the service account of an approved hook', () => {
+  const hook = job('1', { annotations: { 'helm.sh/hook': 'post-install' } });
+  const service = (spec: JsonObject = {}): Thing => ({
+    ...{ apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name: 'v1.shop.example' } },
+    spec: { group: 'shop.example', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1, ...spec },
+  });
+
+  it('passes until a set in force states one, although an earlier set had the same hook', async () => {
+    const world = await openWorld({ owners: { watched: () => [], read: async () => ({ objects: [hook] }) } });
+    const update = async (oldObject: Thing, object: Thing, user: string) =>
+      rulesOf(await world.send(object, { namespace: '', operation: 'UPDATE', oldObject, object }, { user }));
+    const byHook = (old: Thing) =>
+      update(old, service({ caBundle: 'Qg==' }), 'system:serviceaccount:shop:default');
+    const pinned = service({ caBundle: 'QQ==' });
+    await world.publish([hook, service(), web('1')]);
+    await world.apply(web('1'));
+    const open = await byHook(service());
+    await world.publish([hook, pinned, web('2')]);
+    await world.apply(web('2'));
+    expect([open, await byHook(pinned)]).toEqual([['derived'], ['content', 'content /spec/caBundle']]);
+  });
+});
+
+describe('a file in a ConfigMap', () => {
+  it('may only gain empty lines after its last line break, as Helm 4 renders it', async () => {
+    const world = await openWorld();
+    await world.publish([config('file', 'a\n'), config('word', 'a')]);
+    const ask = async (name: string, value: string) =>
+      rulesOf(await world.apply(config(name, value), { dryRun: true }))[0];
+    expect([
+      await ask('file', 'a\n\n'),
+      await ask('file', 'a\n\nb\n'),
+      await ask('file', 'a'),
+      await ask('word', 'a\n'),
+    ]).toEqual(['approved', 'content', 'content', 'content']);
   });
 });
 

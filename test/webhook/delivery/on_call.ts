@@ -136,6 +136,14 @@ describe('a person on call', () => {
     });
   });
 
+  it.each(['hostPID', 'hostNetwork', 'hostIPC'])('may not debug a pod with %s', async (key) => {
+    const world = await openWorld({ environment: { onCall: [ANN] } });
+    const ephemeralContainers = [{ name: 'debugger', image: 'registry.example/debug' }];
+    const [stored, debugged] = [pod({}, { [key]: true }), pod({}, { [key]: true, ephemeralContainers })];
+    const answer = await update(world, stored, debugged, { subResource: 'ephemeralcontainers' });
+    expect(rulesOf(answer)).toEqual([`on-call /spec/${key}`]);
+  });
+
   it('is listed by user or group, for an act and an environment, and the denial of anybody else names the key', async () => {
     const onCall: readonly OnCall[] = [
       { groups: ['sre'], may: ['label-pod'], environments: ['production'] },

@@ -73,6 +73,7 @@ describe('the RoleBinding with which the webhook reads a namespace', () => {
       binding({}, [{ ...own, namespace: 'shop' }]),
       binding({}, [{ ...own, name: 'default' }]),
       binding({}, [{ ...own, kind: 'User' }]),
+      { ...binding(), metadata: { ...binding().metadata, ownerReferences: [{ kind: 'Pod', name: 'gone' }] } },
     ];
     expect(await Promise.all([binding(), ...others].map(rules))).toEqual([
       'reader',
@@ -81,5 +82,12 @@ describe('the RoleBinding with which the webhook reads a namespace', () => {
     expect(rulesOf(await world.remove(binding()))).toEqual(['delete']);
     await world.plant(binding({}, [{ kind: 'User', name: 'eve' }]));
     expect(await rules(binding())).toBe('candidates');
+  });
+
+  it('does not take the name of an approved RoleBinding', async () => {
+    const world = await openWorld();
+    world.server = { account };
+    await world.publish([binding({ name: 'view' })]);
+    expect(rulesOf(await world.apply(binding()))).toEqual(['content', 'content /roleRef/name']);
   });
 });

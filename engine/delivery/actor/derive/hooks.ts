@@ -65,7 +65,7 @@ export async function hookOutcome(
   const mayWrite = ({ set, id }: Hook): boolean =>
     caBundle === undefined
       ? splitObjectId(id).namespace === request.namespace
-      : leavesOpen(set, request.id, caBundle);
+      : leavesOpen(set, request.id, caBundle) && !isPinned(request.id, caBundle, situation);
   // A hook of an earlier set runs during a rollback. The webhook has checked that rollback when it admitted the hook.
   const hooks = (hooksByAccount(situation.catalogue).get(request.user.username) ?? []).filter(
     (hook) => mayWrite(hook) && counts(hook, situation, true),
@@ -94,6 +94,13 @@ function leavesOpen(set: ApprovedSet, id: string, steps: readonly string[]): boo
   const object = set.objects.get(id);
   return object !== undefined && !textAt(parseApproved(object), ...steps);
 }
+
+/** Whether a set in force states the value. An earlier set with the same hook must not open it again. */
+const isPinned = (id: string, steps: readonly string[], situation: Situation): boolean =>
+  situation.catalogue
+    .listing(id)
+    .filter((set) => set.objects.has(id) && !leavesOpen(set, id, steps))
+    .some((set) => validityOf(set, id, situation, { mayRollBack: false }).is === 'in-force');
 
 const indexes = new WeakMap<Catalogue, ReadonlyMap<string, readonly Hook[]>>();
 
