@@ -59,6 +59,10 @@ export function peakOfTree(pid: number): number | undefined {
   return treeOf(pid).reduce((sum, id) => sum + (peakOf(id) ?? 0), 0) / 1024;
 }
 
+/** The memory that a running process and what it started hold now, in MiB. Linux only. */
+export const memoryOfTree = (pid: number): number =>
+  treeOf(pid).reduce((sum, id) => sum + (kibOf(id, 'VmRSS') ?? 0), 0) / 1024;
+
 /** CPU time that a running process and what it started have used so far, in seconds. */
 export function cpuOfTree(pid: number): number | undefined {
   if (process.platform !== 'linux') return undefined;
@@ -109,9 +113,13 @@ function childrenOf(pid: number): number[] {
   }
 }
 
-function peakOf(pid: number): number | undefined {
+const peakOf = (pid: number): number | undefined => kibOf(pid, 'VmHWM');
+
+function kibOf(pid: number, name: 'VmHWM' | 'VmRSS'): number | undefined {
   try {
-    const match = /^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+    const match = new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(
+      readFileSync(`/proc/${pid}/status`, 'utf8'),
+    );
     return match === null ? undefined : Number(match[1]);
   } catch {
     return undefined;

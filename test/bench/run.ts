@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The benchmark against Conftest and OPA:
-//   npm run bench -- [first] [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [--objects 10,1000,10000] [--runs 5] [--requests 4000]
+//   npm run bench -- [first] [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [drift]
+//     [--objects 10,1000,10000] [--runs 5] [--requests 4000]
 //     [--connections 16,64] [--records 1000000] [--ledger DIR]
 // Exit code 0 when it ran and both sides gave the same answers, 1 when they did not, 77 where Go is missing. Whether a target was
 // reached does not change the exit code: a benchmark is read, it is no test.
@@ -12,6 +13,7 @@ import { parseArgs } from 'node:util';
 import { stopAllAtExit } from '../cluster/process.ts';
 import { benchAttest } from './attest.ts';
 import { benchCheck } from './check.ts';
+import { benchDrift } from './drift.ts';
 import { benchEvaluate } from './evaluate.ts';
 import { benchFirstAnswer } from './first.ts';
 import { benchLedger } from './ledger.ts';
@@ -22,7 +24,18 @@ import { benchToolchain } from './toolchain.ts';
 import { benchWebhook } from './webhook.ts';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const PARTS = ['first', 'evaluate', 'rules', 'toolchain', 'attest', 'check', 'webhook', 'ledger', 'sources'];
+const PARTS = [
+  'first',
+  'evaluate',
+  'rules',
+  'toolchain',
+  'attest',
+  'check',
+  'webhook',
+  'ledger',
+  'sources',
+  'drift',
+];
 
 interface Settings {
   readonly parts: readonly string[];
@@ -87,6 +100,7 @@ async function main(): Promise<void> {
   if (parts.includes('attest')) tables.push(await benchAttest({ runs, print }));
   if (parts.includes('ledger')) tables.push(await benchLedger({ ...asked, directory, print }));
   if (parts.includes('sources')) tables.push(await benchSources(directory));
+  if (parts.includes('drift')) tables.push(await benchDrift(join(directory, 'drift')));
   if (parts.includes('check') || parts.includes('webhook'))
     tables.push(...(await againstPeers({ ...asked, directory })));
   print(`\n${tables.join('\n')}`);

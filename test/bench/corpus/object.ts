@@ -13,6 +13,9 @@ export function kubernetesObject(random: Random, index: number): Draft {
   return draft;
 }
 
+/** Object number `index` of a corpus in which nothing is wrong, so that an API server accepts all of it. */
+export const flawlessObject = (random: Random, index: number): Draft => make(random, index, undefined);
+
 function make(random: Random, index: number, flaw: Flaw): Draft {
   const slot = random.whole(20);
   if (slot < 7) return deployment(random, index, flaw);

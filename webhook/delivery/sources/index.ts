@@ -79,6 +79,8 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   const thread = openThread<SourcesRequest, SourcesResponse>({
     file: workerFile('sources_worker.ts', import.meta.url),
     data: options.state,
+    // Verifying leaves much garbage, for which V8 would keep about 50 MiB.
+    youngHeapMib: 4,
     // The driver of PostgreSQL reads PGPASSWORD and its other settings from the environment.
     env: 'shared',
     errors: ALL_ERRORS,
