@@ -156,6 +156,7 @@ function compareWith(
         (isSameVersion && isDropped(gap, expected.minor)) ||
         isOpenNamespace(gap) ||
         isOwnName(gap, object) ||
+        isBlankEnd(gap, object) ||
         (shape === UNDEFINED_KIND && gap.approved === null && gap.given === undefined)
       ),
   );
@@ -186,6 +187,16 @@ const isOwnName = ({ steps, approved, given }: Gap, object: unknown): boolean =>
   pointerOf(steps) === '/metadata/labels/name' &&
   kindNameOf(object) === 'Namespace' &&
   given === textAt(object, 'metadata', 'name');
+
+/** Helm 4 keeps the empty lines after a block scalar `|+` at the end of a template. Helm 3, which renders the approved object, cuts them. */
+const isBlankEnd = ({ steps, approved, given }: Gap, object: unknown): boolean =>
+  steps[0] === 'data' &&
+  kindNameOf(object) === 'ConfigMap' &&
+  typeof approved === 'string' &&
+  typeof given === 'string' &&
+  approved.endsWith('\n') &&
+  given.startsWith(approved) &&
+  /^\n+$/.test(given.slice(approved.length));
 
 /** The id of an object decides about its namespace. A manifest may leave it out, or state one that the server removes. */
 const isOpenNamespace = ({ steps, approved, given }: Gap): boolean =>
