@@ -40,6 +40,7 @@ async function protectMail(stage: Stage): Promise<void> {
   for (const name of ['mail', 'default']) await grant(access, 'cluster-admin', { namespace: 'mail', name });
   writeMailChart(join(stage.repository.work, 'deploy/mail'));
   stage.configure({ namespaces: ['shop', 'mail'], clusterScoped: true });
+  await stage.scene.restart();
   const isGuarded = async (): Promise<true | undefined> =>
     (
       await call(access, 'POST', '/api/v1/namespaces?dryRun=All', { metadata: { name: 'mail' } })

@@ -20,6 +20,8 @@ export interface Scene {
   release(objects: readonly (object | string)[], options?: ApprovalOptions): Promise<Approved>;
   /** Waits until the log of the webhook has a line with all of these texts. */
   logged(...texts: readonly string[]): Promise<string>;
+  /** Stops the webhook and starts it again, so that it reads the Project anew. It does not wait until the webhook listens. */
+  restart(): Promise<void>;
   stop(): Promise<unknown>;
 }
 
@@ -38,7 +40,7 @@ export async function startScene(
     ...['--project', office.projectFile, '--kubeconfig', access.kubeconfig],
     ...['--register', '--url', `https://127.0.0.1:${settings.port}`, ...flags],
   ]);
-  const { running } = serve;
+  let { running } = serve;
   await waitUntilGuarded(access, serve);
   const logged = (...texts: readonly string[]): Promise<string> =>
     waitFor(
@@ -57,6 +59,10 @@ export async function startScene(
       await office.must('publish', approved.bundle);
       await logged('"event":"delivery"', `"record":"${approved.record}"`);
       return approved;
+    },
+    async restart() {
+      await running.stop('SIGTERM');
+      running = running.again();
     },
     stop: () => running.stop('SIGTERM'),
   };
