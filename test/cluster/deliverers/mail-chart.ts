@@ -6,12 +6,19 @@ import { join } from 'node:path';
 const pod = (restartPolicy: string): object => ({
   restartPolicy,
   serviceAccountName: 'mail',
+  automountServiceAccountToken: false,
   terminationGracePeriodSeconds: 1,
   containers: [
     {
       name: 'mail',
       image: `registry.shop.example/mail@sha256:${'6'.repeat(64)}`,
-      securityContext: { runAsNonRoot: true, allowPrivilegeEscalation: false },
+      resources: { requests: { cpu: '100m', memory: '64Mi' }, limits: { memory: '64Mi' } },
+      securityContext: {
+        runAsNonRoot: true,
+        allowPrivilegeEscalation: false,
+        readOnlyRootFilesystem: true,
+        capabilities: { drop: ['ALL'] },
+      },
     },
   ],
 });
