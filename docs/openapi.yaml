@@ -1106,7 +1106,7 @@ components:
           type: string
           format: date-time
         records:
-          description: The record that started the set comes first. Only `digest` is known of a record that the server lacks.
+          description: The record that started the set comes first. Of a record that the server lacks, at most `digest` and the names of the approvers are known.
           type: array
           items:
             type: object
@@ -1129,7 +1129,6 @@ components:
                   additionalProperties: false
                   required:
                     - person
-                    - role
                   properties:
                     person:
                       type: string
