@@ -36,6 +36,8 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'docs/reference/attestations.md: cosign verify-blob': 'needs cosign; test/cosign runs the same',
   'docs/guides/policy-bundles.md: countersign':
     'needs a registry; test/docs/bundles.test.ts runs it against one',
+  'docs/guides/delivery.md: countersign check deploy --env production --application web --server':
+    'needs a server with a set in force; test/cluster/parts/signed-deletes.ts runs the same against one',
   'docs/guides/images.md: ': 'needs a registry; test/docs/images.test.ts runs it against one',
   'docs/guides/approvals.md: countersign approvals import':
     'needs a forge; test/docs/imports.test.ts runs it against one',
