@@ -11,4 +11,4 @@
 export { type DriftFinding, driftOf } from './drift.ts';
 export { forgetDeleted, overrideEvent, permittedEvent } from './fingerprints.ts';
 export { type ClusterView, type Inspection, isSecretId, isStored, type ReadResult } from './inspection.ts';
-export { type StoredObject, storedObjectOf, unpack } from './stored.ts';
+export { type StoredObject, storedObjectOf } from './stored.ts';

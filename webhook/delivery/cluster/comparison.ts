@@ -11,7 +11,7 @@ import type { Log } from '../../observability/log.ts';
 import type { DriftReporter } from './drift.ts';
 
 /** The outcome of one pass over all objects. */
-export interface FullPass {
+interface FullPass {
   readonly unreadable: readonly UnreadableResource[];
   /** Undefined if the search for further kinds has failed. */
   readonly unsearched: readonly string[] | undefined;
