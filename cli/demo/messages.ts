@@ -26,6 +26,6 @@ Ctrl-C ends the demo${isKept ? '. The same command opens this example again' : '
 `;
 
 export const DELIVERED = `
-checkout ${WAITING.version} has both approvals. The example's pipeline has checked and applied it. Verify the record and its approvals offline:
+checkout ${WAITING.version} has both approvals. The example's pipeline has checked it, and the webhook has admitted it. Verify the record and its approvals offline:
     ${verifyCommand(WAITING)}
 `;
