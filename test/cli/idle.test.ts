@@ -190,6 +190,15 @@ const CASES: readonly (readonly [verb: string, flag: string, argv: readonly stri
     ['--project', EMPTY_PROJECT, '--project-key', 'x'],
     '--project-key has no effect: the Project is a file',
   ],
+  ...['state', 'server'].map(
+    (flag) =>
+      [
+        'audit',
+        flag,
+        [`--${flag}`, 'x'],
+        `--${flag} has no effect: only an environment that requires a record has drift`,
+      ] as const,
+  ),
   ['serve', 'cluster', ['--cluster', 'x'], '--cluster needs a Project, and none was found'],
   ['serve', 'publish-every', ['--publish-every', '5'], '--publish-every has no effect: nothing is published'],
   [
@@ -273,7 +282,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report sample': 'env from to count seed changes trust state project ledger out key',
   'report vsa': 'trust project env cluster key state ledger out',
   'verify change': 'project env cluster at approvals no-policies format',
-  wait: 'env project cluster timeout grace format server trust flux argo-cd',
+  wait: 'env project cluster timeout grace format server trust flux argo-cd ready',
   demo: 'keep projects no-open',
   adopt: 'env project out namespaces without kubeconfig context cluster',
   'verify report': 'trust unsigned',
@@ -282,14 +291,16 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'verify image':
     'key trusted-root tuf-mirror type no-log offline format plain-http allow-private token-service',
   serve:
-    'warn in-cluster kubeconfig listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger ui-listen',
+    'warn in-cluster kubeconfig listen threads readers state project env refresh key metrics-token-file drain-delay host print-manifest service namespace publish ledger ui-listen client-ca',
   waive: 'object reason ticket expires env key project out',
   waivers: 'env project approvals format',
-  approve: 'delete role comment expires previous env key project state out exclude explain-files crds',
-  reject: 'delete role reason previous env key project state out exclude explain-files crds',
+  approve:
+    'application revision delete role comment expires previous env key project state out exclude explain-files crds',
+  reject:
+    'application revision delete role reason previous env key project state out exclude explain-files crds',
   'approvals import': 'run token commit role expires env key project into',
   revoke: 'reason env key project out',
-  'break-glass': 'incident for reason env key project out',
+  'break-glass': 'incident user for reason env key project out',
   approvers: 'env project format',
   rollback: 'reason env key project out',
   reinstate: 'for reason kubeconfig context state ledger trust from env key project out',
@@ -327,7 +338,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'records tiles': 'state project ledger',
   'records archive': 'to all state project ledger',
   'records retain': 'dry-run today adopt-archive state project ledger',
-  status: 'env format server state project ledger',
+  status: 'env at format server state project ledger',
   rollout: 'days env team-label without format all fail-on state project ledger',
   completion: '',
   init: 'ci accept-existing accept-new env',

@@ -42,6 +42,27 @@ describe('the record sources of a server', () => {
       await sources.close();
     }
   });
+
+  it('have loaded only after their sets were handed over, and stay loaded when the Project changes', async () => {
+    const made = await approver.bundle([configMap('1')]);
+    await folderStore(join(directory, 'changes')).put(changeItem(made.files));
+    const whileTold: boolean[] = [];
+    const sources = openRecordSources({
+      ...{ state: join(directory, 'loading'), bundles: () => settingsIn(directory) },
+      ...{ log: () => undefined, gauges: openGauges(), now: () => NOW },
+      onChange: async () => void whileTold.push(sources.hasLoaded()),
+    });
+    try {
+      const before = sources.hasLoaded();
+      await sources.use(useOf(approver.project, directory));
+      expect([before, whileTold.at(-1), sources.hasLoaded()]).toEqual([false, false, true]);
+      const changed = sources.use(useOf(approver.project, join(directory, 'elsewhere')));
+      expect(sources.hasLoaded()).toBe(true);
+      await changed;
+    } finally {
+      await sources.close();
+    }
+  });
 });
 
 describe('the status of a source', () => {
