@@ -20,7 +20,8 @@ const RULE = 'delivery.drift';
 export const DRIFT_TITLES = new Map([[RULE, { title: 'The cluster runs what was approved' }]]);
 
 const REMEDIES: Readonly<Record<Drift['kind'], string>> = {
-  changed: 'apply the approved set again, or have the change approved',
+  changed:
+    'apply the approved set again (kubectl replace also removes added fields), or have the change approved',
   missing: 'apply the approved set again, or have the deletion approved',
   unapproved: 'delete the object, or have it approved',
 };

@@ -81,7 +81,9 @@ function environmentEntries(
     [
       'approved',
       last === undefined
-        ? none('nothing yet')
+        ? none(
+            running.length === 0 ? 'nothing yet' : 'not in this ledger; status --at TIME names the approvers',
+          )
         : `${last.name}, by ${approversText(last) || 'the rules'}, ${between(last.time, time)} ago`,
     ],
     ...(waits.length > 0 ? waits : [['waits', none('nothing')] as const]),

@@ -97,6 +97,14 @@ export interface Project extends ProjectDelivery {
 
 type ProjectDocument = Partial<Omit<Project, 'digest' | 'settingsDigests'>>;
 
+/** Says in words what the pattern of a duration wants. Only those patterns start with a number. */
+function withExample(message: string): string {
+  const pattern = /^must match pattern "(\^(?:\((?:0\|)?)?\[1-9\].*)"$/.exec(message)?.[1];
+  if (pattern === undefined) return message;
+  const examples = [...new Set(pattern.match(/[smhd]/g))].map((unit) => `5${unit}`);
+  return `must be a duration such as ${examples.join(' or ')}, and match pattern "${pattern}"`;
+}
+
 /**
  * Reads a Project. Unknown keys are errors, because a misspelt key must not silently disable a check.
  * @throws {EngineError} PROJECT_SYNTAX | PROJECT_SCHEMA with one problem, line and column for each fault
@@ -110,7 +118,10 @@ export function readProject(source: Source, reader: YamlReader): Project {
   const stated: unknown = document.value;
   if (faults.length > 0 || !isProjectDocument(stated)) {
     const problems = faults.map(
-      ({ pointer, message }): Problem => ({ message, location: locate(source, document, pointer) }),
+      ({ pointer, message }): Problem => ({
+        message: withExample(message),
+        location: locate(source, document, pointer),
+      }),
     );
     throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, {
       problems,

@@ -14,4 +14,5 @@ export { openLruCache } from './lru_cache.ts';
 export { imageText, objectText, requesterText } from './names.ts';
 export { openChanges } from './open.ts';
 export { STAGES, stageMark, stageText, wayPart } from './parts.ts';
+export { reportOf } from './reports.ts';
 export { isBlocked } from './stalled.ts';

@@ -136,7 +136,10 @@ function overrideOf(id: string, content: StoredContent | undefined, { situation 
 }
 
 function found(id: string, kind: Drift['kind'], paths: readonly string[], content: StoredContent) {
-  const latest = fieldWritesOf(unpack(content).value).find(({ subresource }) => subresource !== 'status');
+  const writes = fieldWritesOf(unpack(content).value).filter(({ subresource }) => subresource !== 'status');
+  // Kubernetes gives the entry of a scale no time, and removes it when somebody else changes the replicas.
+  const scale = writes.find(({ subresource }) => subresource === 'scale' && paths.includes('/spec/replicas'));
+  const latest = scale ?? writes[0];
   const distinct = [...new Set(paths)].sort().slice(0, MOST_PATHS);
   return {
     id,

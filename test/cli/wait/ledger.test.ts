@@ -100,6 +100,7 @@ function story(digest = 'approved') {
 }
 
 const NOTHING = 'waiting: no object of the set has arrived';
+const REPAIR = 'next: apply the set again; kubectl replace also removes fields that others have added';
 const COMPLETE = 'applied: complete, with 1 of 1 objects read back';
 
 describe('the statements about a set', () => {
@@ -172,10 +173,19 @@ describe('the statements about a set', () => {
     expect(await seen()).toBe(COMPLETE);
     await drifts(14, { began: [{ ...drift, id: WEB }] });
     expect(await seen()).toBe(
-      `partial: the set was complete, but 1 of its objects has drifted\ndrift: ${WEB} is changed at /data/a; last field manager "kubectl"; since ${at(13)}\nnext: apply the set again`,
+      `partial: the set was complete, but 1 of its objects has drifted\ndrift: ${WEB} is changed at /data/a; last field manager "kubectl"; since ${at(13)}\n${REPAIR}`,
     );
     await drifts(15, { ended: [{ id: WEB, since: at(13) }] });
     expect(await seen()).toBe(COMPLETE);
+  });
+
+  it('name the drift that keeps a started set from being complete', async () => {
+    const { seen, starts, drifts } = story();
+    await drifts(11, { began: [{ kind: 'changed', since: at(11), paths: ['/data/a'], id: WEB }] });
+    await starts(12);
+    expect(await seen()).toBe(
+      `waiting: some objects have arrived\ndrift: ${WEB} is changed at /data/a; since ${at(11)}\n${REPAIR}`,
+    );
   });
 
   it('are no success while an object that the set deletes is back', async () => {
@@ -183,7 +193,7 @@ describe('the statements about a set', () => {
     await reports(12);
     await drifts(13, { began: [{ kind: 'unapproved', since: at(13), paths: [], id: WEB }] });
     expect(await seen()).toBe(
-      `partial: the set was complete, but 1 of its objects has drifted\ndrift: ${WEB} is unapproved; since ${at(13)}\nnext: apply the set again`,
+      `partial: the set was complete, but 1 of its objects has drifted\ndrift: ${WEB} is unapproved; since ${at(13)}\n${REPAIR}`,
     );
   });
 

@@ -201,6 +201,12 @@ cluster: eu-1
     );
   });
 
+  it('if a duration is none', () => {
+    expect(refused(`${HEAD}recordSources: [{folder: a, mayFailFor: soon}]\n`)).toEqual(
+      schema('3:29 must be a duration such as 5s or 5m or 5h, and match pattern "^[1-9][0-9]{0,3}[smh]$"'),
+    );
+  });
+
   it('if an unknown key has a slash or a tilde in its name', () => {
     expect(refused(`${HEAD}"a/b~c": 1\n`)).toEqual(schema('3:1 unknown key "a/b~c"'));
   });

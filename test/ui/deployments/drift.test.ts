@@ -89,6 +89,12 @@ async function openLedgerWith(...records: readonly Buffer[]) {
   return { ...world, status };
 }
 
+it('names a set in force whose check is in another ledger', async () => {
+  const other = check('2', 2 * HOUR);
+  const { status } = await openLedgerWith(events(startOf(other, HOUR, one), cluster));
+  expect((await status()).text).toContain(`runs set ${other.set.slice(0, 7)} denied`);
+});
+
 describe('drift', () => {
   it('is unknown until everything was compared by a server that still writes', async () => {
     const { status, add, addBy } = await openLedgerWith();

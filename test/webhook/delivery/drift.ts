@@ -67,6 +67,20 @@ describe('drift', () => {
     expect(signed[0].predicate.began[0].manager).toBe('kubectl-edit');
   });
 
+  it('names the manager of a scale, which has no time', async () => {
+    const world = await withSet([scaled(1)]);
+    const managedFields = [
+      { manager: 'kubectl', subresource: 'scale' },
+      { manager: 'helm', time: '2026-01-01T00:00:00Z' },
+    ];
+    await world.plant({ ...scaled(2), metadata: { ...scaled(2).metadata, managedFields } });
+    await world.drift();
+    const signed = world.ledger
+      .map((text) => JSON.parse(text))
+      .find((one) => one.predicateType === DRIFT_TYPE);
+    expect(signed.predicate.began[0].manager).toBe('kubectl');
+  });
+
   it('ends when the change is approved', async () => {
     const world = await withSet([config('a')]);
     await world.plant(config('a', '2'));

@@ -3,6 +3,8 @@
 // briefly, and otherwise gets the previous result while the new one is computed.
 
 import { waitAtMost } from '../../../base/async.ts';
+import { isInForce } from '../../../engine/delivery/timeline/timeline.ts';
+import type { ClusterTimeline } from '../../../reports/summary/drift.ts';
 import type {
   ApprovedChange,
   EnvironmentChanges,
@@ -10,7 +12,7 @@ import type {
   StalledChange,
   WaitingChange,
 } from '../../../reports/summary/summary.ts';
-import { isBlocked, SMALL_LEDGER } from '../../changes/index.ts';
+import { isBlocked, reportOf, SMALL_LEDGER } from '../../changes/index.ts';
 import { field } from '../../records/index.ts';
 import type { Change, Site } from '../../site/index.ts';
 
@@ -83,21 +85,34 @@ export function openChangesReader(site: Site): ChangesReader {
   return { read };
 }
 
-async function changesIn({ changes }: Site, environment: string): Promise<EnvironmentChanges> {
+async function changesIn({ changes, server }: Site, environment: string): Promise<EnvironmentChanges> {
   const [running, last, waiting, stalled] = await Promise.all([
     changes.running(environment),
     changes.lastApproved(environment),
     changes.waiting([environment]),
     changes.stalled(environment),
   ]);
+  // Only a server verifies change bundles. Without one, the checks of a pipeline with its own ledger are unknown.
+  const started = server === undefined ? (await changes.timelines(environment)).flatMap(startedIn) : [];
+  const bySet = new Map([...started, ...running.map(named)].map((change) => [change.set, change]));
   return {
-    running: running.map(named),
+    running: [...bySet.values()].sort((a, b) => a.name.localeCompare(b.name, 'en')),
     ...field('lastApproved', last && approved(last)),
     waiting: waiting.map(waitingOf),
     blocked: stalled.filter(isBlocked).map(stalledOf),
     unapplied: stalled.filter((change) => !isBlocked(change)).map(stalledOf),
   };
 }
+
+/** The sets in force, as the webhook's statements name them. */
+const startedIn = ({ timeline }: ClusterTimeline): readonly NamedChange[] =>
+  [...timeline.started.values()]
+    .filter(({ set }) => isInForce(timeline, set))
+    .map(({ set, application = 'set' }) => {
+      const status = reportOf(timeline, set)?.status ?? 'partial';
+      const stage = status === 'partial' ? 'applying' : status === 'admitted' ? 'admitted' : 'applied';
+      return { set, name: `${application} ${set.slice(0, 7)}`, stage };
+    });
 
 const named = ({ set, name, stage, project, group, team }: Change): NamedChange => ({
   set,

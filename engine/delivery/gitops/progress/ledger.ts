@@ -10,7 +10,7 @@ import { GONE } from '../../timeline/events.ts';
 import { readEvents } from '../../timeline/statements.ts';
 import { applyEvent, emptyTimeline, endOfSet, openDrift, type Timeline } from '../../timeline/timeline.ts';
 import { type Progress, waiting } from './progress.ts';
-import { type Goal, reportedProgress } from './reported.ts';
+import { driftDetails, type Goal, reportedProgress } from './reported.ts';
 
 /** The set that somebody waits for. Digests are SHA-256 (hex). */
 export interface AwaitedSet {
@@ -30,6 +30,8 @@ export const awaitedObjects = ({ objects, deletes = [] }: ListedObjects): Awaite
   ]);
 
 type Cluster = AppliedPredicate['cluster'];
+
+const SOME_ARRIVED = 'some objects have arrived';
 
 const predicateOf = (payload: Uint8Array): unknown => at(parseJsonBytes(payload), 'predicate');
 
@@ -81,7 +83,11 @@ export function ledgerProgress(
   const drift = openDrift(timeline).filter(({ id, kind }) =>
     kind === 'unapproved' ? awaited.objects.get(id) === GONE : awaited.objects.has(id),
   );
-  const stated = outdated ?? reportedProgress(predicate, drift, goal);
+  // Drift that an apply has left behind keeps a set from being reported until `completeWithin` has passed.
+  const isHeldUp = outdated?.message === SOME_ARRIVED && drift.length > 0;
+  const stated = isHeldUp
+    ? { ...outdated, details: driftDetails(drift) }
+    : (outdated ?? reportedProgress(predicate, drift, goal));
   const hasArrived =
     outdated === undefined && ['complete', 'admitted'].includes(textAt(predicate, 'status') ?? '');
   return hasArrived || stated.state === 'denied' ? stated : (denialIn(payloads, awaited, wanted) ?? stated);
@@ -104,9 +110,7 @@ function withoutReport(timeline: Timeline, report: unknown, awaited: AwaitedSet)
       'the webhook has allowed objects of the set, but the server has found none in the cluster',
     );
   if (reportedAt === undefined || reportedAt < (startedAt ?? ''))
-    return waiting(
-      startedAt === undefined ? 'no object of the set has arrived' : 'some objects have arrived',
-    );
+    return waiting(startedAt === undefined ? 'no object of the set has arrived' : SOME_ARRIVED);
   // `claims` says which set decides each object. This finds an object that a later set has given other content.
   const [id, claim] =
     [...timeline.claims].find(

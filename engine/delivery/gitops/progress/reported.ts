@@ -16,6 +16,12 @@ const listed = (report: unknown, ...lists: readonly string[]): readonly string[]
   lists.flatMap((what) => textsAt(report, what).map((id) => `${what}: ${id}`));
 const withDetails = (details: readonly string[]) => (details.length === 0 ? {} : { details });
 
+/** One line for each object, and the remedy. */
+export const driftDetails = (drift: readonly Drift[]): readonly string[] => [
+  ...drift.slice(0, MOST_DRIFT).map((one) => `drift: ${driftText(one)}`),
+  'next: apply the set again; kubectl replace also removes fields that others have added',
+];
+
 /**
  * The progress that a report states.
  * @param drift the objects of the set that are changed or missing now, or are back after their deletion
@@ -34,10 +40,7 @@ export function reportedProgress(report: unknown, drift: readonly Drift[], goal:
     return {
       state: 'partial',
       message: `the set was complete, but ${drift.length} of its objects ${drift.length === 1 ? 'has' : 'have'} drifted`,
-      details: [
-        ...drift.slice(0, MOST_DRIFT).map((one) => `drift: ${driftText(one)}`),
-        'next: apply the set again',
-      ],
+      details: driftDetails(drift),
     };
   return textAt(report, 'completeAt') === undefined ? neverReadBack(report, goal) : complete(report, goal);
 }
