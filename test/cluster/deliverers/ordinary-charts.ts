@@ -72,7 +72,11 @@ async function runHook(stage: Stage): Promise<void> {
     installed.then(() => Promise.reject(new Error('Helm did not wait for its hook'))),
   ]);
   const secret = (name: string, more: object = {}) =>
-    ['POST', `${MAIL}/secrets`, { metadata: { name }, stringData: { key: 'a' }, ...more }] as const;
+    [
+      'POST',
+      `${MAIL}/secrets`,
+      { metadata: { name }, stringData: { key: 'generated-value' }, ...more },
+    ] as const;
   const conversion = (clientConfig: object) =>
     ['PATCH', DEFINITION, { spec: { conversion: { webhook: { clientConfig } } } }] as const;
   const caBundle = Buffer.from(access.ca).toString('base64');
@@ -113,8 +117,9 @@ async function runHook(stage: Stage): Promise<void> {
     },
   );
   await stage.check("after its run, the hook's account writes nothing", async () => {
-    await expectDenied('only while its hook Job "setup" runs', hook, ...secret('late'));
-    await expectDenied('only while its hook Job "setup" runs', hook, ...conversion({ caBundle: null }));
+    const reason = 'only while its hook Job "setup" or Pod "probe" runs';
+    await expectDenied(reason, hook, ...secret('late'));
+    await expectDenied(reason, hook, ...conversion({ caBundle: null }));
   });
 }
 

@@ -212,6 +212,28 @@ describe('a Secret from the service account of an approved hook', () => {
     });
   });
 
+  it('is refused for the reason of the hook that runs, if two hooks share the account', async () => {
+    let running: JsonObject[] = [];
+    const owners: StoredObjects = {
+      watched: () => [],
+      read: async ({ name }) => ({ objects: name === 'migrate' ? running : [] }),
+    };
+    const world = await openWorld({ owners });
+    await world.publish([
+      { ...job('1', HOOK), metadata: { name: 'check', namespace: 'shop', ...HOOK } },
+      job('1', HOOK),
+    ]);
+    const ask = async (...hooks: JsonObject[]) => {
+      running = hooks;
+      return (await world.apply(secret({ a: '' }), { user, dryRun: true })).findings[0]?.message;
+    };
+    expect([await ask(), await ask(job('2', HOOK)), await ask(job('1', HOOK))]).toEqual([
+      'this service account may write only while its hook Job "check" or Job "migrate" runs',
+      'the running Job "migrate" differs from the approved hook',
+      'no record is needed: the approved hook Job "migrate" makes this write',
+    ]);
+  });
+
   it('is denied if the webhook cannot see that the hook runs', async () => {
     const world = await openWorld();
     await world.deploy([job('1', HOOK)]);

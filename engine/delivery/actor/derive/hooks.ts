@@ -18,7 +18,7 @@ import {
   type DerivationContext,
   type DerivationResult,
   describeLookup,
-  firstPassed,
+  isPassed,
   type ObjectLookup,
   passed,
   refused,
@@ -74,9 +74,7 @@ export async function hookOutcome(
   const type = textAt(request.object?.value, 'type') ?? 'Opaque';
   if (isSecret && !PLAIN_TYPE.test(type))
     return refused(`a hook may not create a Secret of type ${JSON.stringify(type)}`, APPROVE);
-  return firstPassed([...Map.groupBy(hooks, ({ id }) => id)], ([id, versions]) =>
-    whileRunning(id, versions, request, context),
-  );
+  return whileOneRuns(hooks, request, context);
 }
 
 const counts = ({ set, id }: Hook, situation: Situation, mayRollBack: boolean): boolean =>
@@ -131,24 +129,44 @@ const hasEnded = (hook: JsonObject): boolean =>
     (one) => ['Complete', 'Failed'].includes(textAt(one, 'type') ?? '') && textAt(one, 'status') === 'True',
   );
 
-/** Passes if the cluster has the hook in one of its approved `versions`, and the hook has not ended. */
+function lookupOf(id: string): ObjectLookup {
+  const { kind, namespace, name } = splitObjectId(id);
+  return { apiVersion: isJob(id) ? 'batch/v1' : 'v1', kind, namespace, name };
+}
+
+/** Hooks may share an account. A refusal speaks of the hook that runs, and names them all if none does. */
+async function whileOneRuns(
+  hooks: readonly Hook[],
+  request: WriteRequest,
+  context: HookContext,
+): Promise<DerivationResult> {
+  const byId = Map.groupBy(hooks, ({ id }) => id);
+  let refusal: DerivationResult | undefined;
+  for (const [id, versions] of byId) {
+    const outcome = await whileRunning(id, versions, request, context);
+    if (outcome !== undefined && isPassed(outcome)) return outcome;
+    refusal ??= outcome;
+  }
+  const names = [...byId.keys()].map((id) => describeLookup(lookupOf(id))).sort();
+  return (
+    refusal ??
+    refused(`this service account may write only while its hook ${names.join(' or ')} runs`, APPROVE)
+  );
+}
+
+/** Passes if the cluster has the hook in one of its approved `versions`. Undefined if the hook does not run. */
 async function whileRunning(
   id: string,
   versions: readonly Hook[],
   request: WriteRequest,
   context: HookContext,
-): Promise<DerivationResult> {
+): Promise<DerivationResult | undefined> {
   const { catalogue, environment } = context.situation;
-  const { kind, namespace, name } = splitObjectId(id);
-  const lookup = { apiVersion: isJob(id) ? 'batch/v1' : 'v1', kind, namespace, name };
+  const lookup = lookupOf(id);
   const read = await context.stored.read(lookup);
   if ('cause' in read) return unreadable(lookup, read);
   const [value] = read.objects;
-  if (value === undefined || hasEnded(value))
-    return refused(
-      `this service account may write only while its hook ${describeLookup(lookup)} runs`,
-      APPROVE,
-    );
+  if (value === undefined || hasEnded(value)) return undefined;
   const stored = { value, json: Buffer.from(JSON.stringify(value)) };
   const isAsApproved = versions.some(({ set }) => {
     const expected = catalogue.expected(set, id);
