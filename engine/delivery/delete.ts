@@ -34,8 +34,10 @@ export function checkDelete(context: DeliveryContext): DeliveryVerdict {
   const counting = candidates.flatMap(({ set, validity }) =>
     validity.is === 'refused' ? [] : [{ set, validity }],
   );
-  const match = alreadyDropped(context) ?? counting.sort(byLeastChange)[0];
-  const inside = match?.set.heading && takenAlong(match.set, context);
+  const ordered = [...[alreadyDropped(context) ?? []].flat(), ...counting.sort(byLeastChange)];
+  const insideOf = ({ set }: RecordMatch): string | undefined => set.heading && takenAlong(set, context);
+  const match = ordered.find((one) => insideOf(one) === undefined);
+  const [inside] = match === undefined ? ordered.map(insideOf) : [];
   if (inside !== undefined) return { findings: [contentDenied(id, inside)], seen: GONE, mayBeStale: true };
   if (match !== undefined) return { findings: matchFindings(match), match, seen: GONE };
   const recreated = whyRecreated(context);

@@ -37,7 +37,6 @@ describe('a set of version 2', () => {
       expect.stringContaining(`deleting /Namespace//shop would also delete ${POLICY_ID}`),
     ]);
     await world.publish([], { ...WEB, deletes: [NAMESPACE, POLICY, web()] });
-    await world.remove(POLICY);
     expect(rulesOf(await world.send(NAMESPACE, request, DRY))).toEqual(['approved']);
   });
 
