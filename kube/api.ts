@@ -3,6 +3,8 @@
 // leaves retries to its callers; the inherited `get` only reads, and retries.
 
 import { Agent, type RequestOptions } from 'node:https';
+import { type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls';
+import { orUndefined } from '../base/error.ts';
 import { parseJson } from '../base/json/parse.ts';
 import {
   type Cluster,
@@ -60,7 +62,11 @@ const RIGHTS_HINT =
 export async function openClusterApi(options: ClusterOptions): Promise<ClusterApi> {
   const opened = await openAccess(options);
   const agent = new Agent({ keepAlive: true, timeout: 20_000 });
-  const access: ClusterAccess = { ...opened, options: async () => keptAlive(await opened.options(), agent) };
+  const withContext = sharingContext();
+  const access: ClusterAccess = {
+    ...opened,
+    options: async () => withContext(keptAlive(await opened.options(), agent)),
+  };
   return {
     ...clusterOf(access, options),
     ask: (request) => ask(access, request),
@@ -75,6 +81,20 @@ export async function openClusterApi(options: ClusterOptions): Promise<ClusterAp
  */
 const keptAlive = (options: RequestOptions, agent: Agent): RequestOptions =>
   options.agent?.constructor === Agent ? { ...options, agent } : options;
+
+/** Lets all connections with the same certificates share one TLS context. A server has hundreds of watches, each with a connection. */
+function sharingContext(): (
+  options: RequestOptions,
+) => RequestOptions & Pick<ConnectionOptions, 'secureContext'> {
+  let last: { readonly key: string; readonly secureContext: SecureContext | undefined } | undefined;
+  return (options) => {
+    if (options.agent?.constructor !== Agent) return options;
+    const key = [options.ca, options.cert, options.key].join('\n');
+    // A damaged certificate gives no context. The request then fails with its usual error.
+    if (last?.key !== key) last = { key, secureContext: orUndefined(() => createSecureContext(options)) };
+    return { ...options, secureContext: last.secureContext };
+  };
+}
 
 async function optionsFor(access: ClusterAccess, request: ApiRequest): Promise<RequestOptions> {
   const { method = 'GET', body, contentType = 'application/json', accept = 'application/json' } = request;

@@ -12,7 +12,7 @@ import { DRIFT_KINDS } from '../../engine/delivery/drift/predicates.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
 import { countIncomplete } from '../../engine/delivery/timeline/progress.ts';
 import { type HeldSet, heldSetsOf } from '../../engine/delivery/timeline/removals.ts';
-import { openDrift } from '../../engine/delivery/timeline/timeline.ts';
+import { isInForce, openDrift } from '../../engine/delivery/timeline/timeline.ts';
 import type { Gap } from '../../engine/record/gap.ts';
 import type { Connection } from '../../kube/index.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
@@ -63,6 +63,8 @@ export interface DeliveryController {
    * For each environment, the number of sets in force whose last report found missing objects, or objects that should have been deleted.
    */
   incomplete(): readonly (readonly [string, number])[];
+  /** The digests of the records whose sets are in force. */
+  recordsInForce(): ReadonlySet<string>;
   /** For each environment and kind of drift, the number of objects. Empty without a connection. */
   drift(): readonly (readonly [string, string, number])[];
   /** For each environment, the resources that the server cannot read. Empty without a connection. */
@@ -218,6 +220,15 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
           (kind) => [environment.name, kind, open.filter((one) => one.kind === kind).length] as const,
         );
       }),
+    recordsInForce: () =>
+      new Set(
+        protectedEnvironments(options.protection()).flatMap((environment) => {
+          const { timeline } = timekeeper.situationOf(environment, options.protection());
+          return [...timeline.confirmed.values()]
+            .filter(({ set }) => isInForce(timeline, set))
+            .map(({ record }) => record);
+        }),
+      ),
     unreadable: () => inspector?.unreadable() ?? [],
     compareAfter: (gap) => inspector?.compareAfter(gap),
     ages: () => [

@@ -113,6 +113,7 @@ export function openDeliveries(
       gauges,
       now,
     },
+    inForce: () => controller?.recordsInForce(),
     onStatements: () => {
       started?.onStatements();
       onPublished?.();

@@ -39,7 +39,7 @@ export const GAUGES = {
   ],
   incomplete_sets: ['Sets in force whose last applied status is partial or extra.', 'environment'],
   cluster_connection: ['1 if a server with a protected environment can ask the API server.'],
-  unreadable_resource_info: [
+  unreadable_resources: [
     'Each resource that the server cannot list and watch. The value is always 1.',
     ...(['environment', 'group', 'resource', 'namespace', 'why'] as const),
   ],

@@ -2,7 +2,7 @@
 // The form in which a server holds its approved objects. It has thousands, and needs the content of one only to check a write or a change.
 // As JavaScript values, they would take about ten times the memory.
 import { deserialize, serialize } from 'node:v8';
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { compress, decompress } from '../../../base/compressed.ts';
 import type { ExpectedObject } from './expected.ts';
 
 type Content = Pick<ExpectedObject, 'stated' | 'defaulted' | 'job'>;
@@ -16,14 +16,13 @@ export class PackedObject implements ExpectedObject {
   readonly apiVersion;
   readonly definition;
   readonly minor;
-  /** One character for each byte, because a Buffer has much overhead. */
   readonly #packed: string;
 
   constructor({ apiVersion, definition, minor, ...content }: ExpectedObject) {
     this.apiVersion = apiVersion;
     this.definition = definition;
     this.minor = minor;
-    this.#packed = deflateRawSync(serialize(content), { level: 1 }).toString('latin1');
+    this.#packed = compress(serialize(content), `expected ${content.stated['kind']}`);
   }
 
   get stated(): Content['stated'] {
@@ -39,8 +38,7 @@ export class PackedObject implements ExpectedObject {
   }
 
   #content(): Content {
-    const content: Content =
-      unpacked.get(this) ?? deserialize(inflateRawSync(Buffer.from(this.#packed, 'latin1')));
+    const content: Content = unpacked.get(this) ?? deserialize(decompress(this.#packed));
     unpacked.set(this, content);
     const [oldest] = unpacked.keys();
     if (oldest !== undefined && unpacked.size > MOST_UNPACKED) unpacked.delete(oldest);

@@ -2,7 +2,8 @@
 // The form in which the webhook holds the objects that it has read back from the API server. The content is compressed, because a server
 // holds every object of its protected namespaces, and needs the content only when the object or its approved version changes.
 import { hash } from 'node:crypto';
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { isDeepStrictEqual } from 'node:util';
+import { compress, decompress } from '../../../base/compressed.ts';
 import { at, type Fields, isRecord, listAt, textAt } from '../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { exactText } from '../../record/canonical.ts';
@@ -12,7 +13,7 @@ import { hasFailed, isAvailable, isUpdated } from './available.ts';
 
 /** An object without its status. The same content is the same value, so results can be cached by it. */
 export interface StoredContent {
-  /** Deflated JSON, one character for each byte. */
+  /** Compressed JSON. */
   readonly packed: string;
   readonly digest: string;
   readonly apiVersion: string;
@@ -34,17 +35,18 @@ export interface StoredObject {
   readonly hasFailed: boolean;
 }
 
-/** Packs an object from the API server. The content of `before` is reused if only the status has changed. */
+/** Packs an object from the API server. `before`, or its content, is reused if only the status has changed. */
 export function storedObjectOf(object: Fields, before?: StoredObject): StoredObject {
   const text = textOf(withoutStatus(object));
-  const digest = hash('sha256', text, 'base64url').slice(0, 22);
+  const digest = hash('sha256', text, 'binary');
   const content = before?.content.digest === digest ? before.content : contentOf(object, text, digest);
-  return {
-    content,
+  const state = {
     isAvailable: isAvailable(object),
     isUpdated: isUpdated(object),
     hasFailed: hasFailed(object),
   };
+  const stored = { content, ...state };
+  return before?.content === content && isDeepStrictEqual(before, stored) ? before : stored;
 }
 
 function contentOf(object: Fields, text: string, digest: string): StoredContent {
@@ -56,7 +58,7 @@ function contentOf(object: Fields, text: string, digest: string): StoredContent 
     target['name'],
   ];
   return {
-    packed: deflateRawSync(text, { level: 1 }).toString('latin1'),
+    packed: compress(text, `stored ${object['kind']}`),
     digest,
     apiVersion: textAt(object, 'apiVersion') ?? '',
     uid: textAt(object, 'metadata', 'uid') ?? '',
@@ -67,7 +69,7 @@ function contentOf(object: Fields, text: string, digest: string): StoredContent 
 }
 
 export function unpack({ packed }: StoredContent): AdmittedObject {
-  const json = inflateRawSync(Buffer.from(packed, 'latin1'));
+  const json = decompress(packed);
   return { json, value: parseJsonBytes(json) };
 }
 

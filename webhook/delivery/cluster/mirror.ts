@@ -23,6 +23,8 @@ export interface Mirror extends ClusterView {
   stateOf(target: Target): 'current' | 'loading' | UnreadableResource;
   /** Counts the listings and the changes of Namespaces, after which everything must be looked at again. */
   generation(): number;
+  /** Counts the changes of all objects, apart from those of a status that leave the object as available as it was. */
+  changes(): number;
   /** Drops all objects, so that the next `follow` lists them again. */
   forget(): void;
   close(): Promise<void>;
@@ -53,6 +55,7 @@ export function openMirror(api: ClusterApi, listener: MirrorListener): Mirror {
   let places = new Map<string, Followed[]>();
 
   let generation = 0;
+  let changes = 0;
 
   function startWatch(target: Target, { base, resource, kind }: Resource): Watch<StoredObject> {
     const { namespace } = target;
@@ -60,10 +63,14 @@ export function openMirror(api: ClusterApi, listener: MirrorListener): Mirror {
     const watch: Watch<StoredObject> = openWatch(api, {
       path: `${base}${namespace === '' ? '' : `/namespaces/${encodeURIComponent(namespace)}`}/${resource}`,
       ...{ isExact: true, listsAfterFailure: true, pageSize: PAGE_SIZE },
-      reduce: (object, before) =>
-        isRecord(object) ? storedObjectOf({ apiVersion, kind, ...object }, before) : undefined,
+      reduce(object, before) {
+        const stored = isRecord(object) ? storedObjectOf({ apiVersion, kind, ...object }, before) : undefined;
+        if (stored !== before) changes += 1;
+        return stored;
+      },
       onChange(key) {
         if (key === undefined || kind === 'Namespace') generation += 1;
+        else if (!watch.objects().has(key)) changes += 1;
         for (const one of key === undefined ? watch.objects().keys() : [key])
           listener(idOf(target, one), watch.objects().get(one));
       },
@@ -135,6 +142,7 @@ export function openMirror(api: ClusterApi, listener: MirrorListener): Mirror {
   return {
     read,
     generation: () => generation,
+    changes: () => changes,
     list: (kind, namespace) => objectsOf(places.get(`${kind}/${namespace}`)?.[0]).values(),
     idsOf: (target) => [...objectsOf(followed.get(targetKey(target))).keys()].map((key) => idOf(target, key)),
     stateOf(target) {

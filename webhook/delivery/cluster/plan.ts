@@ -36,13 +36,20 @@ export interface Planner {
   forget(): void;
 }
 
-/** Time alone changes a plan, as when a waiting set expires. A new plan is also the occasion to compare everything. */
-const PLAN_MS = 10_000;
+// A new plan is also the occasion to compare everything. That is due soon after any change, because an object can depend on another, as a
+// pod does on its owner. Time alone changes little, such as a waiting set that expires.
+const AFTER_CHANGE_MS = 5_000;
+const IDLE_MS = 60_000;
 const SEARCH_RETRY_MS = 60_000;
 
 export function openPlanner(mirror: Mirror, { api, environmentOf, isSent }: PlanOptions): Planner {
   let latest:
-    | { readonly plan: WatchPlan; readonly basis: readonly unknown[]; readonly atMs: number }
+    | {
+        readonly plan: WatchPlan;
+        readonly basis: readonly unknown[];
+        readonly atMs: number;
+        readonly changes: number;
+      }
     | undefined;
   let search: { readonly startedMs: number; result?: SearchResult | 'failed' } | undefined;
 
@@ -63,7 +70,9 @@ export function openPlanner(mirror: Mirror, { api, environmentOf, isSent }: Plan
       const { environment, catalogue, timeline, now } = situation;
       const result = search?.result;
       const basis = [environment, catalogue, timeline.latest, mirror.generation(), result];
-      const isRecent = latest !== undefined && Math.abs(now.getTime() - latest.atMs) < PLAN_MS;
+      const changes = mirror.changes();
+      const maxAgeMs = latest?.changes === changes ? IDLE_MS : AFTER_CHANGE_MS;
+      const isRecent = latest !== undefined && Math.abs(now.getTime() - latest.atMs) < maxAgeMs;
       if (isRecent && latest?.basis.every((value, index) => value === basis[index])) return latest.plan;
       const namespaces = await namespacesOf(environment);
       const targets = [
@@ -74,7 +83,7 @@ export function openPlanner(mirror: Mirror, { api, environmentOf, isSent }: Plan
           namespaces.has(namespace),
         ),
       ];
-      latest = { plan: { targets, namespaces, search: result }, basis, atMs: now.getTime() };
+      latest = { plan: { targets, namespaces, search: result }, basis, atMs: now.getTime(), changes };
       return latest.plan;
     },
     search({ namespaces, targets }, nowMs) {

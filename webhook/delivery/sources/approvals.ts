@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keeps the main thread's list of approved sets. The worker thread that verifies change bundles sends only what has changed, and this file
 // merges each such update into the complete list.
+import { compress, decompress } from '../../../base/compressed.ts';
 import type { Approvals, ApprovedObject, ApprovedSet, Order } from '../../../engine/delivery/bundle/set.ts';
+import { splitObjectId } from '../../../engine/delivery/ids.ts';
 import type { SourcesUpdate } from './messages.ts';
 
 /**
@@ -15,14 +17,16 @@ export function openApprovalsMerger(): (update: SourcesUpdate) => Approvals | un
   // People's signed permissions to put an earlier set in force again. An update has either all of them, or none if they are unchanged.
   let orders: readonly Order[] | undefined;
 
-  const shared = (object: ApprovedObject): ApprovedObject => {
-    const first = objects.get(object.digest) ?? object;
+  const shared = (id: string, object: ApprovedObject): ApprovedObject => {
+    const first = objects.get(object.digest) ?? compressed(id, object);
     objects.set(object.digest, first);
     return first;
   };
   // The objects of an invalid change bundle (`refusal`) may not match their digests, so they are never shared.
   const withShared = (set: ApprovedSet): ApprovedSet =>
-    set.refusal ? set : { ...set, objects: new Map([...set.objects].map(([id, one]) => [id, shared(one)])) };
+    set.refusal
+      ? set
+      : { ...set, objects: new Map([...set.objects].map(([id, one]) => [id, shared(id, one)])) };
 
   return (update) => {
     const listed = update.listed && new Set(update.listed);
@@ -34,10 +38,22 @@ export function openApprovalsMerger(): (update: SourcesUpdate) => Approvals | un
     if (gone.length > 0) {
       // Rebuilt from the remaining sets, to free the objects that only the dropped sets used.
       objects = new Map();
-      for (const set of sets.values()) if (!set.refusal) for (const one of set.objects.values()) shared(one);
+      for (const set of sets.values())
+        if (!set.refusal) for (const one of set.objects.values()) objects.set(one.digest, one);
     }
     const isSame = gone.length === 0 && update.sets.size === 0 && update.orders === undefined;
     orders = update.orders ?? orders;
     return isSame ? undefined : { sets: [...sets.values()], orders: orders ?? [] };
+  };
+}
+
+/** An object whose JSON stays compressed until somebody reads it. Admissions use the prepared object instead (catalogues.ts). */
+function compressed(id: string, { digest, json }: ApprovedObject): ApprovedObject {
+  const held = compress(json, `approved ${splitObjectId(id).kind}`);
+  return {
+    digest,
+    get json() {
+      return new Uint8Array(decompress(held));
+    },
   };
 }

@@ -26,7 +26,7 @@ export interface Collector {
   /** Polls the source at an address. Undefined if the Project no longer lists it. */
   poll(at: string, now: Date): Promise<PollResult | undefined>;
   /** Returns the changes since the last call. Calls must not overlap. */
-  review(now: Date): Promise<SourcesUpdate>;
+  review(now: Date, inForce?: ReadonlySet<string>): Promise<SourcesUpdate>;
 }
 
 /** One source: its address, its poller, and the client that reads and writes it (`store`), which is opened at first use. */
@@ -138,10 +138,10 @@ export function openCollector(state: string, first: SourcesWorkerConfig): Collec
         (error: unknown) => ({ ...polled, failure: safeMessageOf(error) }),
       );
     },
-    review: async (now) => {
+    review: async (now, inForce) => {
       const known = basisAt(now);
       const listed = [...new Set(idsOf('change').map(({ digest }) => digest))];
-      const verdicts = await sets.review(listed, known, now);
+      const verdicts = await sets.review(listed, known, now, inForce);
       const orders = await ordersAt(now, known);
       // The published statements, and the waivers and revoked approvals inside change bundles. The cache on disk drops all files but these
       // and the listed change bundles.

@@ -37,6 +37,8 @@ export interface RecordSourcesOptions extends SourcesEnvironment {
   readonly onChange: (approvals: Approvals) => Promise<void>;
   /** Called when `statements` has changed, before the approvals that depend on them. */
   readonly onStatements?: () => void;
+  /** The records whose sets are in force. They need not be verified again each minute. */
+  readonly inForce?: () => ReadonlySet<string> | undefined;
 }
 
 export interface RecordSources {
@@ -109,7 +111,7 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
 
   /** Fetches the worker's changed results (a review) and puts them into use. Returns whether change bundles still wait to be verified. */
   async function reviewOnce(): Promise<boolean> {
-    const { update } = await callWorker({ review: now() });
+    const { update } = await callWorker({ review: now(), inForce: options.inForce?.() });
     if (update === undefined) return false;
     for (const message of update.warnings) log({ level: 'warn', event: 'sources', message });
     pendingApprovals = merge(update) ?? pendingApprovals;

@@ -82,11 +82,11 @@ export interface SourcesUpdate {
   readonly warnings: readonly string[];
 }
 
-/** A request to the worker. `poll` holds the address of a source, and `review` the current time. */
+/** A request to the worker. `poll` holds the address of a source, `review` the current time, and `inForce` the records whose sets are in force. */
 export type SourcesRequest =
   | { readonly use: SourcesWorkerConfig }
   | { readonly poll: string; readonly now: Date }
-  | { readonly review: Date };
+  | { readonly review: Date; readonly inForce?: ReadonlySet<string> | undefined };
 
 /** The response of the worker. Only the field that belongs to the request is set. */
 export interface SourcesResponse {

@@ -61,8 +61,14 @@ export interface SetVerifier {
   /**
    * Forgets the change bundles whose digests are not `listed`. Verifies those with outdated results again, the most urgent first and for at
    * most about `SLICE_MS`. Returns the results that changed.
+   * @param inForce the records whose sets are in force. The expiry of an approval cannot affect those, so time alone outdates none
    */
-  review(listed: readonly string[], basis: VerificationBasis, now: Date): Promise<ChangedSets>;
+  review(
+    listed: readonly string[],
+    basis: VerificationBasis,
+    now: Date,
+    inForce?: ReadonlySet<string>,
+  ): Promise<ChangedSets>;
   /** The `waivers` of all results. The caller keeps these statements in use, as if they had been published by themselves. */
   waivers(): readonly ItemId[];
 }
@@ -170,14 +176,16 @@ export function openSetVerifier({ cache, takeStatement, isRevoked, warn }: SetVe
       uncached.add(item.digest);
       return { id, ...refused };
     },
-    review: async (listed, basis, now) => {
+    review: async (listed, basis, now, inForce) => {
       const live = new Set(listed);
       for (const digest of results.keys())
         if (!live.has(digest))
           for (const collection of [results, unsent, uncached]) collection.delete(digest);
       const isStale = (digest: string): boolean => {
         const result = results.get(digest);
-        return !uncached.has(digest) && (result?.basis !== basis || result.againMs <= now.getTime());
+        if (uncached.has(digest)) return false;
+        if (result?.basis !== basis) return true;
+        return result.againMs <= now.getTime() && !result.names.some((name) => inForce?.has(name));
       };
       const stale = listed.filter(isStale).map((digest) => ({ digest, urgency: urgency(digest, basis) }));
       stale.sort((a, b) => a.urgency - b.urgency);

@@ -15,7 +15,7 @@ async function handle(request: SourcesRequest): Promise<SourcesResponse> {
     return { restored: await collector.use(request.use) };
   }
   if ('poll' in request) return { polled: await collector?.poll(request.poll, request.now) };
-  return { update: await collector?.review(request.review) };
+  return { update: await collector?.review(request.review, request.inForce) };
 }
 
 serveCalls<SourcesRequest, SourcesResponse>(handle, { errors: ALL_ERRORS });
