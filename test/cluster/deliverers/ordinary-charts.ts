@@ -119,7 +119,9 @@ async function runHook(stage: Stage): Promise<void> {
   await stage.check("after its run, the hook's account writes nothing", async () => {
     const reason = 'only while its hook Job "setup" or Pod "probe" runs';
     await expectDenied(reason, hook, ...secret('late'));
-    await expectDenied(reason, hook, ...conversion({ caBundle: null }));
+    // Without a caBundle the definition would be the approved object again, which needs no hook.
+    const other = Buffer.from(access.ca.repeat(2)).toString('base64');
+    await expectDenied(reason, hook, ...conversion({ caBundle: other }));
   });
 }
 

@@ -92,6 +92,27 @@ describe('a caBundle from the service account of an approved hook', () => {
     spec: { group: 'shop.example', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1, ...spec },
   });
 
+  it('is denied after the hook has ended, although the approved object may be restored', async () => {
+    const world = await openWorld({ owners: { watched: () => [], read: async () => ({ objects: [] }) } });
+    await world.publish([hook, service(), web('1')]);
+    await world.apply(web('1'));
+    const update = async (object: Thing) => {
+      const request = {
+        namespace: '',
+        operation: 'UPDATE',
+        oldObject: service({ caBundle: 'QQ==' }),
+        object,
+      };
+      const [first] = (await world.send(object, request, { user: 'system:serviceaccount:shop:default' }))
+        .findings;
+      return first?.result === 'fail' ? first.message : first?.rule;
+    };
+    expect([await update(service({ caBundle: 'Qg==' })), await update(service())]).toEqual([
+      'this service account may write only while its hook Job "migrate" runs',
+      'delivery.approved',
+    ]);
+  });
+
   it('passes until a set in force states one, although an earlier set had the same hook', async () => {
     const world = await openWorld({ owners: { watched: () => [], read: async () => ({ objects: [hook] }) } });
     const update = async (oldObject: Thing, object: Thing, user: string) =>
