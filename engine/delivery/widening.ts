@@ -2,8 +2,8 @@
 // Argo CD updates an RBAC role or binding in two requests. The first, `kubectl auth reconcile`, appends the missing permissions or subjects
 // to the stored ones. The second applies the approved object, and so removes the rest. This file recognises the first request, which
 // matches no approved object but must pass.
-import { isDeepStrictEqual } from 'node:util';
 import { listAt, textsAt } from '../../base/json/fields.ts';
+import { isSameJson } from './compare/gap.ts';
 import type { ExpectedObject } from './compare/index.ts';
 import type { DeliveryContext } from './verdict.ts';
 
@@ -26,12 +26,12 @@ export function widenedList(
   if (kind === null || request.old === undefined) return undefined;
   if (!deliverers.some(({ tools }) => tools?.includes('argo-cd'))) return undefined;
   // `kind[1]` is the suffix `Binding`: a role has `rules`, and a binding has `subjects`.
-  const [key, fits] = kind[1] === undefined ? ['rules', isPartOf] : ['subjects', isDeepStrictEqual];
+  const [key, fits] = kind[1] === undefined ? ['rules', isPartOf] : ['subjects', isSameJson];
   const [stored, given] = [listAt(request.old.value, key), listAt(request.object?.value, key)];
   const appended = given.slice(stored.length);
   const isWidened =
     appended.length > 0 &&
-    isDeepStrictEqual(given.slice(0, stored.length), stored) &&
+    isSameJson(given.slice(0, stored.length), stored) &&
     appended.every((one) => listAt(defaulted, key).some((approved) => fits(one, approved)));
   return isWidened ? `/${key}` : undefined;
 }
