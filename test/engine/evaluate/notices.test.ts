@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
-import { type ProtectedObjects, setNotices } from '../../../engine/evaluate/decide/notices.ts';
+import { isSetNotice, type ProtectedObjects, setNotices } from '../../../engine/evaluate/decide/notices.ts';
 import { documentOf } from './stubs.ts';
 
 function reasonOf(id: string, protects: ProtectedObjects | undefined): string | undefined {
@@ -68,5 +68,48 @@ describe('a placeholder in a manifest', () => {
       ['set.unpinned', '/metadata/annotations/checksum~1a'],
     ]);
     expect(setNotices(documentOf({ a: unpinned }), {})).toEqual([]);
+  });
+
+  it('has a notice that says which values an approval covers', () => {
+    const service = documentOf({
+      apiVersion: 'apiregistration.k8s.io/v1',
+      kind: 'APIService',
+      metadata: { name: 'a', annotations: { checksum: 'countersign/unpinned' } },
+      spec: { caBundle: 'countersign/unpinned' },
+    });
+    expect(setNotices(service, undefined).map(({ message }) => message)).toEqual([
+      '/metadata/annotations/checksum is unpinned: it differs in each rendering, so an approval covers any digest there',
+      '/spec/caBundle is unpinned: it differs in each rendering, so an approval covers any certificates there',
+    ]);
+  });
+});
+
+describe('a test hook with a random name', () => {
+  it('has a notice that the set leaves it out', () => {
+    const id = { namespace: 'shop', name: 'probe-%random%' };
+    const metadata = { ...id, annotations: { 'helm.sh/hook': 'test' } };
+    expect(
+      setNotices(documentOf({ apiVersion: 'v1', kind: 'Pod', metadata }), { namespaces: ['till'] }),
+    ).toEqual([
+      {
+        rule: 'set.test-hook',
+        result: 'warn',
+        message:
+          'this test hook has a random name, so it is left out of the set; a protected environment denies it',
+        severity: 'low',
+        controls: [],
+        object: { apiVersion: 'v1', kind: 'Pod', ...id },
+      },
+    ]);
+  });
+});
+
+describe('a finding', () => {
+  it.each([
+    ['set.unpinned', 'warn', true],
+    ['set.unpinned', 'fail', false],
+    ['pod.privileged', 'warn', false],
+  ])('of %s with the result %s is a notice: %s', (rule, result, isNotice) => {
+    expect(isSetNotice({ rule, result })).toBe(isNotice);
   });
 });

@@ -2,9 +2,12 @@
 import { hash } from 'node:crypto';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { readTrust } from '../../../attest/index.ts';
+import { credentialsDigest, digestOfAll } from '../../../engine/config/binding.ts';
+import type { Project } from '../../../engine/config/project.ts';
 import { proveRecord, type RecordExpectations } from '../../../engine/record/prove.ts';
 import { appendTo, newSigner, open, temporaryFolders, trustedKey, trustOf } from '../../attest/fixture.ts';
-import { LISTING, largeStatementWith, statementWith } from './fixture.ts';
+import { projectOf } from '../evaluator.ts';
+import { hex, LISTING, largeStatementWith, statementWith } from './fixture.ts';
 
 const folders = temporaryFolders();
 const signer = newSigner();
@@ -67,6 +70,65 @@ describe('a record', () => {
     ]);
     expect(await failed({ scope }, { cluster: 'a' })).toEqual([]);
     expect(await failed({ scope }, { cluster: { is: 'any' } })).toEqual([]);
+  });
+});
+
+describe('a record that is compared with a Project', () => {
+  const person = (name: string, subject = name) => ({
+    name,
+    identities: [{ issuer: 'https://login.example', subject }],
+  });
+  const people = [person('alice'), person('bob')];
+  const edited: Project = {
+    ...projectOf(),
+    digest: hex('b'),
+    settingsDigests: { production: hex('c') },
+    people,
+  };
+  const unbound = {
+    projectDigest: { sha256: hex('a') },
+    scope: { environment: 'production', operations: ['CREATE'] },
+  };
+  const bound = { ...unbound, settingsDigest: { sha256: hex('c') }, policiesDigest: { sha256: hex('d') } };
+  const approved = {
+    ...bound,
+    requester: { id: 'alice', how: 'oidc', trust: 'verified' },
+    approvalRule: {
+      required: [{ role: 'operations', count: 1 }],
+      got: [{ digest: { sha256: hex('9') }, person: 'bob', role: 'operations' }],
+      excluded: [],
+    },
+  };
+  const approversDigest = {
+    sha256: digestOfAll(['bob', 'alice'].map((name) => credentialsDigest(edited, name))),
+  };
+  const refused = [`project: decided under the Project sha256:${hex('a')}, not sha256:${hex('b')}`];
+
+  it('holds only for the same Project if it binds no environment', async () => {
+    expect(await failed(unbound, { project: { ...edited, digest: hex('a') } })).toEqual([]);
+    expect(await failed(unbound, { project: edited })).toEqual(refused);
+    expect(await failed({}, { project: edited })).toEqual([
+      `project: decided under no Project, not sha256:${hex('b')}`,
+    ]);
+  });
+
+  it('holds after an edit only if the settings of its environment are the same', async () => {
+    expect(await failed(bound, { project: edited })).toEqual([]);
+    for (const settingsDigests of [{ production: hex('e') }, { staging: hex('c') }])
+      expect(await failed(bound, { project: { ...edited, settingsDigests } })).toEqual(refused);
+  });
+
+  it('holds after an edit only if its approvers and its requester have the same logins', async () => {
+    const record = { ...approved, approversDigest };
+    expect(await failed(record, { project: { ...edited, people: [...people, person('carol')] } })).toEqual(
+      [],
+    );
+    for (const others of [
+      [person('alice'), person('bob', 'other')],
+      [person('alice', 'other'), person('bob')],
+    ])
+      expect(await failed(record, { project: { ...edited, people: others } })).toEqual(refused);
+    expect(await failed(approved, { project: edited })).toEqual(refused);
   });
 });
 

@@ -159,6 +159,32 @@ describe('the statement of a decision', () => {
     expect(bare).not.toHaveProperty('predicate.approvalRule');
   });
 
+  it('has the digests that bind its environment, and that of the approvers only if there is one', () => {
+    const { predicate: unbound } = JSON.parse(statementOf(evaluation(), ENGINE));
+    const binding = { settingsDigest: hex('a'), policiesDigest: hex('b') };
+    const bound = { ...unbound, settingsDigest: { sha256: hex('a') }, policiesDigest: { sha256: hex('b') } };
+    expect(written(evaluation({}, { binding }))).toHaveProperty('predicate', bound);
+    expect(written(evaluation({}, { binding: { ...binding, approversDigest: hex('c') } }))).toHaveProperty(
+      'predicate',
+      {
+        ...bound,
+        approversDigest: { sha256: hex('c') },
+      },
+    );
+  });
+
+  it('has the heading of its set', () => {
+    const heading = { application: 'shop' };
+    expect(written(evaluation({}, { ...heading, set: { ...evaluation().set, heading } }))).toHaveProperty(
+      'predicate.set',
+      {
+        digest: { sha256: hex('4') },
+        heading,
+        objects: [{ id: '/Pod/shop/web', apiVersion: 'v1', digest: { sha256: hex('7') } }],
+      },
+    );
+  });
+
   it('says which findings were inherited', () => {
     const findings: Finding[] = [{ ...FINDING, result: 'warn', inherited: true }];
     expect(written(evaluation({ findings }))).toMatchObject({
@@ -267,6 +293,18 @@ describe('the statement of a large set', () => {
       predicate: { ...small, set: { digest: { sha256: hex('4') }, counts: { objects: 3000, deletes: 0 } } },
     });
     expect(lists).toEqual([one.set.listing]);
+  });
+
+  it('has the heading of its set', () => {
+    const heading = { application: 'shop' };
+    expect(written(evaluation({}, { ...heading, set: { ...setOf(3000), heading } }))).toHaveProperty(
+      'predicate.set',
+      {
+        digest: { sha256: hex('4') },
+        heading,
+        counts: { objects: 3000, deletes: 0 },
+      },
+    );
   });
 
   it('is used only once the objects no longer fit', () => {
