@@ -18,7 +18,7 @@ import { cpuOfTree, memoryOfTree } from './measure.ts';
 
 const [OBJECTS, SETS, NAMESPACES, IDLE_MS] = [10_000, 50, 10, 60_000];
 /** After the last set is ready, the thread that adds defaults ends, and V8 returns the memory of the start to the system. */
-const QUIET_MS = 60_000;
+const QUIET_MS = 180_000;
 const WRITERS = 8;
 
 export async function benchDrift(directory: string): Promise<string> {
