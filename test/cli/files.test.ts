@@ -305,7 +305,7 @@ describe('a file that is written atomically', () => {
 });
 
 describe("Countersign's own files in a folder", () => {
-  const NAMESPACE = 'apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n';
+  const NAMESPACE = 'apiVersion: v1\nkind: Namespace\nmetadata: {name: default}\n';
   const check = (path: string, ...argv: string[]): Promise<Outcome> =>
     countersign([
       ...['check', join(folder, path), '--project', join(folder, 'countersign.yaml'), '--env', 'production'],
