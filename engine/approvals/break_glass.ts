@@ -54,8 +54,8 @@ export function activeBreakGlass(
 type Requested = Partial<Pick<Change, 'operation' | 'requester' | 'asked' | 'delivery'>>;
 
 /**
- * Whether a change is that of a named user: the user name from the API server at admission, or the proved person in a check. Kubernetes'
- * controllers count too when they create an object from its stored owner, so that a fix gets its pods.
+ * Whether a named user has made a change. An admission takes the user from the API server, and a check from its verified requester. A
+ * controller of Kubernetes counts too when it creates an object from a stored owner, so that a fix gets its pods.
  */
 function isFor(users: readonly string[], { operation, requester, asked, delivery }: Requested): boolean {
   if (operation === 'CREATE' && delivery?.actor?.class === 'controller' && !delivery.findings.some(denies))

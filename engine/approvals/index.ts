@@ -10,7 +10,7 @@
 // Applying them to an evaluation, as plain values:
 // - apply.ts combines approval.ts, rejection.ts, waiver.ts, break_glass.ts and lock.ts.
 //   - approval.ts counts approvals by person, and says why one is excluded. rejection.ts finds and words the rejections of a set.
-//   - outline.ts says how the set of an approval differs from that of a check with the same objects.
+//   - outline.ts explains why an approval and a check have different sets although their objects are the same.
 //   - waiver.ts says which findings a waiver excuses, and how long it may last for each severity.
 //   - break_glass.ts finds the emergency override in force. lock.ts checks images against release locks.
 // An order is a rollback or a reinstatement: it tells the webhook to admit an earlier set again. `scopeDigest` and `environmentDigest` are

@@ -7,7 +7,7 @@ import { canonicalBytes } from '../record/canonical.ts';
 import type { PeopleSettings } from './people.ts';
 import type { Environment } from './sections.ts';
 
-/** `bound`: the whole value counts. `free`: nothing of it counts. A function returns the part that counts, or undefined for none. */
+/** How much of a key an approval binds: the whole value (`bound`), nothing (`free`), or the part that a function returns. */
 type Binding = 'bound' | 'free' | ((value: unknown, environment: Environment) => unknown);
 
 /** The uses of keys that sign records and people's statements. Such a key is checked when its signature is counted. */

@@ -168,7 +168,7 @@ function waiverChecks(decided: DecisionPredicate, { standing, notes }: GatheredS
   ];
 }
 
-/** Whether a record is that of a named user, or of a controller that created an object for its owner. A check must prove its requester. */
+/** Whether a record's requester is a named user, or a controller that acts for an owner. A check must have verified its requester. */
 function isAmongUsers(
   { phase, requester, actor }: DecisionPredicate,
   users: readonly string[] | undefined,

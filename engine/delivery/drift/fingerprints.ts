@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A stored object does not say who wrote it, but an admission does. So the webhook notes short hashes (fingerprints) of two kinds of
 // allowed writes in the timeline, and recognises them when it reads the object back:
-// - An operator that may write a whole object. That content is no drift.
+// - An operator that may write a whole object. The content that it wrote does not count as drift.
 // - A person who is on call, or who has broken the glass. Those values are drift, even where an autoscaler could have written them.
 import { hash } from 'node:crypto';
 import { at, type Fields, isRecord, textAt } from '../../../base/json/fields.ts';

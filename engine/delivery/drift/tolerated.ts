@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The differences between a stored object and its approved version that are no drift, because admission permits them. A stored object does
+// Lists the differences from an approved object that do not count as drift, because admission permits them. A stored object does
 // not say who wrote it. So a change is tolerated here if any deliverer, controller or declared operator may make it.
 import { at, type Fields, textAt } from '../../../base/json/fields.ts';
 import { parsePointer } from '../../../base/json/pointer.ts';

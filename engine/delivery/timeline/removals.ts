@@ -108,7 +108,7 @@ const isSame = (one: SetOutline, other: SetOutline): boolean =>
   [...one.objects].every(([id, { digest }]) => wantedBy(other, id) === digest);
 
 const outlineOf = ({ heading, entries }: ObjectSet): SetOutline => ({
-  // Its digest is not final, and must not be mistaken for that of a set in force.
+  // The digest stays empty, because adding deletes will change it. It must not match a set in force meanwhile.
   digest: '',
   ...(heading && { heading }),
   ...(heading?.application !== undefined && { application: heading.application }),

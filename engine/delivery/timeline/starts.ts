@@ -58,7 +58,7 @@ export function announcedStarts(inspection: Inspection, withinMs?: number): read
       const then: Situation = { ...situation, now: new Date(time) };
       const mayStart = (id: string | undefined): boolean =>
         ['start', 'rollback'].includes(validityOf(set, id, then, { mayRollBack: how === 'rolled-back' }).is);
-      // A hook runs before the other objects, and may fail. The earlier set must then stay in force, because nothing of it has changed.
+      // Hooks do not start a set that has other changes. If a hook fails, the cluster still runs the earlier set, which must stay in force.
       const changed = changedBy(set, situation);
       const lasting = changed.filter((id) => !isHookFor(set, id, situation));
       const isProof = (id: string): boolean =>

@@ -159,7 +159,7 @@ describe('the statement of a decision', () => {
     expect(bare).not.toHaveProperty('predicate.approvalRule');
   });
 
-  it('has the digests that bind its environment, and that of the approvers only if there is one', () => {
+  it('has the digests of its environment, and a digest of the approvers only if one is given', () => {
     const { predicate: unbound } = JSON.parse(statementOf(evaluation(), ENGINE));
     const binding = { settingsDigest: hex('a'), policiesDigest: hex('b') };
     const bound = { ...unbound, settingsDigest: { sha256: hex('a') }, policiesDigest: { sha256: hex('b') } };

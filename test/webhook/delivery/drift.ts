@@ -197,7 +197,7 @@ describe('drift', () => {
       1,
       ['changed /Pod/shop/web-0 /spec/containers/0/image'],
     ],
-  ])('is judged in the pod of a StatefulSet %s', async (_when, updatedReplicas, expected) => {
+  ])('is evaluated in the pod of a StatefulSet %s', async (_when, updatedReplicas, expected) => {
     const set = { ...web('1'), kind: 'StatefulSet' };
     const world = await withSet([set]);
     const status = { observedGeneration: 1, replicas: 1, updatedReplicas };

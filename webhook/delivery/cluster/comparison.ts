@@ -34,7 +34,7 @@ export function openComparisonReporter(
   drift: Pick<DriftReporter, 'unknown' | 'hasUnsettled'>,
   { record, log }: { readonly record: (statement: string) => Promise<unknown>; readonly log: Log },
 ): ComparisonReporter {
-  /** The comparisons that are owed. The first, without a gap, is that of the server's start. */
+  /** The gaps that still need a comparison. `undefined` stands for the comparison after the server starts. */
   let owed: readonly Comparison['gap'][] = [undefined];
   /** The latest pass, and since when the passes have had the same blind spots (`key`). */
   let latest: (FullPass & { readonly key: string; readonly sinceMs: number }) | undefined;
