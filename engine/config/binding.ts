@@ -47,6 +47,7 @@ export const PROJECT_BINDINGS: Readonly<Record<string, Binding>> = {
   // These are checked when a signature is counted.
   login: 'free',
   people: 'free',
+  server: 'free',
   webhookKeys: 'free',
   // These say where a server reads and writes, who may look, and what happens outside every environment.
   ledger: 'free',
@@ -66,6 +67,8 @@ export const ENVIRONMENT_BINDINGS: Readonly<Record<string, Binding>> = {
   ),
   // A grace keeps waiting changes valid, so adding one must not void them.
   grace: 'free',
+  // The requester is checked when the change is released.
+  deployers: 'free',
   // These only say how long evidence is kept.
   keepYears: 'free',
   legalHold: 'free',

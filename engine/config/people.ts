@@ -11,6 +11,8 @@ export interface Person {
   readonly groups?: readonly string[];
   /** Names of keys under `trust.keys`. */
   readonly keys?: readonly string[];
+  /** Public SSH keys, each as in a `.pub` file. */
+  readonly ssh?: readonly string[];
   /** Logins. Issuer and subject are compared exactly, and the issuer is an https URL. */
   readonly identities?: readonly { readonly issuer: string; readonly subject: string }[];
 }

@@ -30,6 +30,7 @@ import type {
   ProjectIssuer,
   Registry,
 } from './sections.ts';
+import { type ServerSettings, withServers } from './server.ts';
 import { type UiSettings, uiFaults } from './ui.ts';
 
 export type {
@@ -74,6 +75,8 @@ export interface Project extends ProjectDelivery {
     readonly identities?: readonly JsonValue[];
     readonly logs?: readonly JsonValue[];
   };
+  /** The server, or one for each cluster. `trust`, `webhookKeys` and `recordSources` of a loaded Project include what it stands for. */
+  readonly server?: ServerSettings | readonly ServerSettings[];
   readonly registries?: readonly Registry[];
   readonly ledger?: LedgerSettings;
   /** Whether inputs are stored beside the ledger for `replay`. Default: `keep`. */
@@ -130,14 +133,14 @@ export function readProject(source: Source, reader: YamlReader): Project {
   }
   refuseMalformed(stated, source, document);
   refuseAmbiguous(stated, source, document);
-  return {
+  return withServers({
     ...stated,
     environments: stated.environments ?? [],
     unmapped: stated.unmapped ?? 'deny',
     policies: stated.policies ?? [],
     digest: hash('sha256', canonicalBytes(document.json), 'hex'),
     settingsDigests: settingsDigestsOf(stated),
-  };
+  });
 }
 
 // The schema has already checked the shape. This function only tells the compiler.

@@ -3,6 +3,7 @@
 import type { Enforce, Enforcements } from '../evaluate/decide/enforcement.ts';
 import type { Severity } from '../evaluate/decide/finding.ts';
 import type { EnvironmentDelivery } from './delivery.ts';
+import type { Deployer } from './deployers.ts';
 import type { ApprovalRule, BreakGlassRule } from './people.ts';
 
 /** Which attestations are fetched. They must be signed by a signer that is trusted for `provenance` in this environment. */
@@ -195,6 +196,8 @@ export interface Environment extends EnvironmentDelivery {
    * `any` everybody.
    */
   readonly callers?: 'verified' | 'any';
+  /** Who may ask a server for a change. Absent: everybody whom the server can identify. */
+  readonly deployers?: readonly Deployer[];
   readonly breakGlass?: BreakGlassRule;
   /** The attestations that are fetched for images. Absent: none, and rules see no claims. */
   readonly attestations?: Attestations;

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// A verified connection to the server of an environment, as commands use it.
+import type { Trust } from '../../attest/index.ts';
+import type { ServerSettings } from '../../engine/config/server.ts';
+
+/** One request. With a body it is a POST, and otherwise a GET. */
+export interface ServerRequest {
+  /** The path with its query, such as `/v1/changes?environment=production`. */
+  readonly path: string;
+  readonly body?: Uint8Array;
+  /** The name of the result in messages, such as `decision`. */
+  readonly resultName: string;
+  /** Two minutes by default. */
+  readonly timeoutMs?: number;
+}
+
+export interface Server {
+  /** The entry of the Project. Undefined if flags name the server. */
+  readonly settings: ServerSettings | undefined;
+  /** The keys and logs that must have signed the server's records. */
+  readonly trust: Trust;
+  /**
+   * Sends a request with the caller's id token or SSH signature, and returns the body of a response with the status 200. A port-forward that
+   * has broken is opened again. Rejects with {AttestError} SERVER_UNAVAILABLE | SERVER_REFUSED | SERVER_ANSWER
+   */
+  call(request: ServerRequest): Promise<Uint8Array>;
+  close(): Promise<void>;
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+// The key `deployers` of an environment: who may ask a server for a change.
+import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
+import { isAmong, type Person } from './people.ts';
+import type { Project } from './project.ts';
+import type { Environment } from './sections.ts';
+
+/** A person or a group, or the jobs of a project in GitLab or GitHub. `issuer` is a name under `issuers`. */
+export type Deployer = string | { readonly issuer: string; readonly project: string };
+
+/** Somebody whose signature or id token a server has verified. */
+export interface Identity {
+  /** The owner of the key or the login, or the person who started the job. Absent if the Project does not know them. */
+  readonly person?: Person;
+  /** The verified id token, as in `input.context.oidc`. Empty for an SSH signature. */
+  readonly oidc: readonly JsonObject[];
+}
+
+/**
+ * Whether somebody may ask for a change. If the list names projects of an issuer, a job of that issuer must belong to one of them. Otherwise
+ * any pipeline that a deployer starts could ask in their name.
+ */
+export function mayDeploy(
+  { issuers = [] }: Pick<Project, 'issuers'>,
+  { deployers }: Pick<Environment, 'deployers'>,
+  { person, oidc: [token] }: Identity,
+): boolean {
+  if (deployers === undefined) return true;
+  const job = textField(fieldOf(token, 'norm'), 'project');
+  const names = issuers.filter(({ issuer }) => issuer === textField(token, 'issuer')).map(({ name }) => name);
+  const projects = deployers.flatMap((one) =>
+    typeof one !== 'string' && names.includes(one.issuer) ? [one.project] : [],
+  );
+  if (job !== undefined && projects.length > 0) return projects.includes(job);
+  return person !== undefined && isAmong(person, peopleAmong(deployers));
+}
+
+/** The people and groups in a list of deployers. */
+export const peopleAmong = (deployers: readonly Deployer[] = []): readonly string[] =>
+  deployers.filter((one) => typeof one === 'string');

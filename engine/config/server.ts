@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+// The key `server` of the Project, which `install` writes: how commands reach the server of a cluster, and the keys that prove it.
+import type { JsonValue } from '../manifest/index.ts';
+import type { Project } from './project.ts';
+import type { Environment } from './sections.ts';
+
+/** The server of one cluster. It has a `url`, a `service`, or both. */
+export interface ServerSettings {
+  /** The cluster, as environments name it. Absent: the server of all environments without a server of their own. */
+  readonly cluster?: string;
+  /** The uid of the cluster's namespace `kube-system`. Commands touch no other cluster. */
+  readonly uid?: string;
+  /** The public address. Without it, commands use a port-forward to `service`. */
+  readonly url?: string;
+  /** The Service, as `NAMESPACE/NAME`. */
+  readonly service?: string;
+  /** The CA of its certificate, as PEM. Absent: the CAs of the system. */
+  readonly ca?: string;
+  /** The public key that signs its records, as PEM. */
+  readonly key: string;
+  /** Its ledger, written as an entry of `trust.logs`. */
+  readonly log: JsonValue;
+}
+
+type Servers = Pick<Project, 'server'>;
+
+/** The servers of all clusters. The file states a single one without a list. */
+export const serversOf = ({ server = [] }: Servers): readonly ServerSettings[] => [server].flat();
+
+/** The server that decides for an environment. */
+export function serverFor(
+  project: Servers,
+  { cluster }: Pick<Environment, 'cluster'>,
+): ServerSettings | undefined {
+  const all = serversOf(project);
+  return all.find((one) => one.cluster === cluster) ?? all.find((one) => one.cluster === undefined);
+}
+
+/** Adds what `server` stands for: its key signs records of its environments, its ledger is trusted, and it is its own record source. */
+export function withServers(project: Project): Project {
+  const servers = serversOf(project);
+  if (servers.length === 0) return project;
+  const keys = servers.map((server) => ({
+    name: server.cluster === undefined ? 'server' : `server-${server.cluster}`,
+    publicKey: server.key,
+    uses: ['record'],
+    environments: project.environments
+      .filter((one) => serverFor(project, one) === server)
+      .map(({ name }) => name),
+  }));
+  const { trust = {}, webhookKeys = [], recordSources = [] } = project;
+  return {
+    ...project,
+    trust: {
+      ...trust,
+      keys: [...(trust.keys ?? []), ...keys],
+      logs: [...(trust.logs ?? []), ...servers.map(({ log }) => log)],
+    },
+    webhookKeys: [...webhookKeys, ...keys.map(({ name }) => name)],
+    recordSources: [...recordSources, { ledger: 'own' }],
+  };
+}

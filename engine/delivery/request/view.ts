@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+// A requested change as the server's routes `/v1/changes` show it to `deploy` and `approve`. Only the records in it are signed.
+import type { Decision } from '../../evaluate/decide/decision.ts';
+
+/** How many digits of the set's digest make the id of a change. */
+export const ID_DIGITS = 12;
+
+/**
+ * - `waiting`: only approvals are missing. `denied`: a rule denies it, so it must be requested again after a fix or a waiver.
+ * - `released`: a signed record allows it, and it may be applied or is in force.
+ * - `superseded`: a newer request came while it waited. `replaced`: it was in force, and a newer change has ended it.
+ * - `expired`: it has waited too long, was not applied in time, or the Project has changed. The same request renews it.
+ */
+export const CHANGE_STATES = [
+  'waiting',
+  'denied',
+  'rejected',
+  'released',
+  'superseded',
+  'replaced',
+  'revoked',
+  'expired',
+] as const;
+
+export type ChangeState = (typeof CHANGE_STATES)[number];
+
+/** The approvals of one role. */
+export interface RoleProgress {
+  readonly role: string;
+  readonly count: number;
+  /** The people whose approvals count. */
+  readonly approvedBy: readonly string[];
+  /** The people and the groups of a login provider who could give a missing one. */
+  readonly missing: readonly string[];
+}
+
+/** One change in a list. */
+export interface ChangeSummary {
+  /** SHA-256 (hex) of the listing. Its first digits are the id. */
+  readonly set: string;
+  readonly environment: string;
+  readonly application: string;
+  readonly revision?: string;
+  readonly requester: string;
+  readonly reason?: string;
+  readonly ticket?: string;
+  /** When it was requested, RFC 3339. */
+  readonly time: string;
+  readonly state: ChangeState;
+  /** The state in one sentence, in lower case. */
+  readonly note: string;
+  readonly approvals: readonly RoleProgress[];
+  /** Whether the change waits for an approval that the caller could give. */
+  readonly isForCaller: boolean;
+  /** Its address in the web UI. */
+  readonly page?: string;
+}
+
+/** One change with its latest check. */
+export interface ChangeView extends ChangeSummary {
+  /** Changes whenever the state, the approvals or `isKnown` change. `?after=VERSION` waits for that. */
+  readonly version: string;
+  /** Whether the change is released and every replica of the server would admit it. */
+  readonly isKnown: boolean;
+  /** The text whose SHA-256 is `set`. */
+  readonly listing: string;
+  /** The latest decision: the allow of a released change, otherwise a denial. */
+  readonly decision: Decision;
+  readonly titles: readonly { readonly code: string; readonly title: string; readonly remedy?: string }[];
+  /** The signed record of that decision, as a Sigstore bundle. */
+  readonly record: unknown;
+  /** The signed statements that an allow rests on, each file in base64. */
+  readonly statements: readonly string[];
+}
+
+/** The objects of a set, as the files `set.txt`, `objects.jsonl` and `record.json` of a change bundle hold them. */
+export interface SetContent {
+  readonly listing: string;
+  readonly objects: string;
+  readonly record: unknown;
+}
+
+/** What an application runs in an environment. */
+export interface ApplicationView {
+  /** The set in force. */
+  readonly current?: SetContent;
+  /** The set to which a rollback would return. */
+  readonly previous?: SetContent;
+}
+
+/** The result of `POST /v1/rollbacks`, which resolves when every replica knows the rollback. */
+export interface RollbackView extends SetContent {
+  readonly page?: string;
+}
