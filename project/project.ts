@@ -22,7 +22,7 @@ export interface LoadedProject {
 export const PROJECT_FILE = 'countersign.yaml';
 
 /** Whether the path exists. A broken link counts, so that an unreadable Project is an error and is not mistaken for a missing one. */
-function isThere(path: string): boolean {
+export function isThere(path: string): boolean {
   try {
     return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch {
