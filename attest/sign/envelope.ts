@@ -33,3 +33,9 @@ export async function signStatement(statement: Uint8Array, signer: Signer): Prom
     signatures: [{ sig: signature.toString('base64') }],
   };
 }
+
+/** A signed statement that is in no log, as a line of JSON. Such an envelope names its key, so that a reader knows which to try. */
+export function envelopeText(statement: Uint8Array, keyid: string, signature: Uint8Array): string {
+  const [payload, sig] = [statement, signature].map((bytes) => Buffer.from(bytes).toString('base64'));
+  return `${JSON.stringify({ payload, payloadType: PAYLOAD_TYPE, signatures: [{ keyid, sig }] })}\n`;
+}
