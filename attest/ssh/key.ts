@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads public SSH keys, and refuses the kinds that are too weak or that depend on an authority.
-import { createPublicKey, hash, type JsonWebKey, type KeyObject } from 'node:crypto';
+import { createPublicKey, hash, type KeyObject, type webcrypto } from 'node:crypto';
 import { decodeBase64 } from '../../base/base64.ts';
 import { messageOf, orUndefined } from '../../base/error.ts';
 import { quoteShort } from '../../base/escape/quote.ts';
@@ -20,7 +20,7 @@ export interface SshKey {
 
 /** How one type of key is encoded, and how it signs. */
 export interface KeyKind {
-  readonly read: (reader: WireReader) => JsonWebKey;
+  readonly read: (reader: WireReader) => webcrypto.JsonWebKey;
   /** The accepted signature algorithms, each with its digest. Ed25519 has none. */
   readonly algorithms: ReadonlyMap<string, string | null>;
   /** For ECDSA: the length of a coordinate in bytes. */
@@ -51,7 +51,7 @@ const ed25519 = (type: string): readonly [string, KeyKind] => [
 
 function ecdsa(type: string, bits: number, digest: string): readonly [string, KeyKind] {
   const width = Math.ceil(bits / 8);
-  const read = (reader: WireReader): JsonWebKey => {
+  const read = (reader: WireReader): webcrypto.JsonWebKey => {
     const [curve, point] = [reader.text(), reader.string()];
     if (curve !== `nistp${bits}` || point.length !== 1 + 2 * width || point[0] !== 4)
       throw new Error(`it is not an uncompressed point of nistp${bits}`);
@@ -61,7 +61,7 @@ function ecdsa(type: string, bits: number, digest: string): readonly [string, Ke
   return [type, { read, algorithms: new Map([[type, digest]]), width }];
 }
 
-function readRsa(reader: WireReader): JsonWebKey {
+function readRsa(reader: WireReader): webcrypto.JsonWebKey {
   const [e, n] = [reader.number(), reader.number()];
   const bits = n.length * 8 - (Math.clz32(n.readUInt8()) - 24);
   if (bits < MIN_RSA_BITS || bits > MAX_RSA_BITS)

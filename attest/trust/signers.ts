@@ -3,6 +3,7 @@
 import type { KeyObject } from 'node:crypto';
 import { AttestError } from '../error.ts';
 import { ALGORITHMS, readPublicKey } from '../sign/index.ts';
+import { isSshKeyLine } from '../ssh/index.ts';
 import type { KeptCheckpoint, TrustedLog } from './finals.ts';
 import { matchesUrlGlob, readUrlGlob, type UrlGlob } from './glob.ts';
 import type { IdentityJson, KeyUse, TrustedIdentity, TrustedKey } from './shape.ts';
@@ -12,7 +13,7 @@ export interface LoadedKey extends TrustedKey {
   readonly key: KeyObject;
   /** DER of the SubjectPublicKeyInfo. */
   readonly der: Uint8Array;
-  /** Base64 SHA-256 of the SPKI DER. */
+  /** Base64 SHA-256 of the SPKI DER. For an SSH key it is the fingerprint, `SHA256:…`. */
   readonly id: string;
   /** The checkpoint of `until`. The records that it covers stay valid after the key has ended. */
   readonly kept?: KeptCheckpoint;
@@ -76,7 +77,7 @@ export function keySigner(name: string, pem: string): KeySigner {
 
 /**
  * The signers that a trust file trusts for this use in this environment. Without an environment, only signers that are trusted in all
- * environments count.
+ * environments count. SSH keys are left out, because they sign no Sigstore bundle.
  */
 export function signersFor(
   trust: Trust,
@@ -86,7 +87,7 @@ export function signersFor(
     uses.includes(use) &&
     (environments.includes('*') || (environment !== undefined && environments.includes(environment)));
   const keys = trust.keys
-    .filter(isFor)
+    .filter((key) => isFor(key) && !isSshKeyLine(key.publicKey))
     .map((key) => ({ kind: 'key' as const, name: key.person ?? key.name, key }));
   const identities = trust.identities
     .filter(isFor)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the trust file, which lists the keys, identities and ledgers whose signatures a verifier accepts.
-import { createPublicKey, type KeyObject } from 'node:crypto';
+import { createPublicKey, hash, type KeyObject } from 'node:crypto';
 import { decodeBase64 } from '../../base/base64.ts';
 import { errorField } from '../../base/error.ts';
 import { isRecord, withoutNulls } from '../../base/json/fields.ts';
@@ -8,9 +8,10 @@ import { parseFile } from '../../base/json/strict.ts';
 import { AttestError } from '../error.ts';
 import { isOrigin, noteKeyId, type TrustedRootLog } from '../log/index.ts';
 import { ALGORITHMS, readPublicKey } from '../sign/index.ts';
+import { isSshKeyLine, keyObjectOf, parseSshKey } from '../ssh/index.ts';
 import { checkDate, checkOrder } from './dates.ts';
 import { readKeptCheckpoint, type TrustedLog } from './finals.ts';
-import { isTrustFileJson, type TrustedKey, trustFileFaults } from './shape.ts';
+import { isTrustFileJson, type KeyUse, type TrustedKey, trustFileFaults } from './shape.ts';
 import { keylessSigner, type LoadedKey, type Trust } from './signers.ts';
 
 /**
@@ -37,7 +38,9 @@ export function readTrust(stated: unknown): Trust {
     'two keys or identities with the name',
   );
   refuseTwice(
-    keys.map(({ id }) => id),
+    keys
+      .filter((key, index) => !isForFurtherEnvironments(key, keys.slice(0, index)))
+      .map(({ der }) => hash('sha256', der, 'base64')),
     'the same key twice, with the id',
   );
   refuseTwice(
@@ -57,6 +60,15 @@ export function parseTrust(bytes: Uint8Array): Trust {
   if (json === undefined)
     throw malformed('the trust file is not valid JSON, or one of its objects has a key twice');
   return readTrust(json.value);
+}
+
+/** A person's SSH key may be listed again with other uses, if no environment has two entries. */
+function isForFurtherEnvironments(key: LoadedKey, earlier: readonly LoadedKey[]): boolean {
+  if (key.person === undefined || !isSshKeyLine(key.publicKey)) return false;
+  const same = earlier.filter(({ id }) => id === key.id);
+  const names = [...same, key].flatMap(({ environments }) => environments);
+  const isApart = !names.includes('*') && new Set(names).size === names.length;
+  return same.length > 0 && isApart && same.every(({ person }) => person === key.person);
 }
 
 function refuseTwice(texts: readonly string[], what: string): void {
@@ -95,15 +107,33 @@ function loadKey(stated: TrustedKey, logs: readonly TrustedLog[]): LoadedKey {
       ? undefined
       : readKeptCheckpoint(what, stated.until, { logs, shape: malformed });
   try {
-    const isForRecords = stated.uses.some((use) => use === 'record' || use === 'policy');
-    const { key, keyId, publicKeyDer } = isForRecords
-      ? readPublicKey(stated.publicKey)
-      : readPublicKey(stated.publicKey, ALGORITHMS);
-    return { ...stated, key, der: publicKeyDer, id: keyId, ...(kept === undefined ? {} : { kept }) };
+    const read = isSshKeyLine(stated.publicKey) ? readSshKey(stated) : readPemKey(stated);
+    return { ...stated, ...read, ...(kept === undefined ? {} : { kept }) };
   } catch (cause) {
     const reason = errorField(cause, 'message');
     throw malformed(`${what} is not a public key that its uses allow: ${String(reason)}`, cause);
   }
+}
+
+type KeyMaterial = Pick<LoadedKey, 'key' | 'der' | 'id'>;
+
+function readPemKey({ uses, publicKey }: TrustedKey): KeyMaterial {
+  const isForRecords = uses.some((use) => use === 'record' || use === 'policy');
+  const { key, keyId, publicKeyDer } = isForRecords
+    ? readPublicKey(publicKey)
+    : readPublicKey(publicKey, ALGORITHMS);
+  return { key, der: publicKeyDer, id: keyId };
+}
+
+/** An SSH key signs only what a person says. It never signs records, policies, provenance or imports. */
+const SSH_USES: readonly KeyUse[] = ['approval', 'waiver', 'break-glass', 'lock'];
+
+function readSshKey({ uses, publicKey }: TrustedKey): KeyMaterial {
+  const other = uses.find((use) => !SSH_USES.includes(use));
+  if (other !== undefined) throw new Error(`an SSH key cannot have the use ${other}`);
+  const ssh = parseSshKey(publicKey);
+  const key = keyObjectOf(ssh);
+  return { key, der: key.export({ type: 'spki', format: 'der' }), id: ssh.fingerprint };
 }
 
 function loadLog({ baseUrl, logId, publicKey }: TrustedRootLog): TrustedLog {

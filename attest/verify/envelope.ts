@@ -7,7 +7,8 @@ import { quoteShort } from '../../base/escape/quote.ts';
 import { asString, everyItem, exactFields } from '../../base/json/shape.ts';
 import { parseFile } from '../../base/json/strict.ts';
 import { PAYLOAD_TYPE, preAuthEncoding } from '../sign/index.ts';
-import type { KeyUse, Trust } from '../trust/index.ts';
+import { isSshKeyLine, STATEMENT_NAMESPACE, verifySshSignature } from '../ssh/index.ts';
+import type { KeyUse, LoadedKey, Trust } from '../trust/index.ts';
 import { type RefusalCode, refuse, VerificationRefusal } from './refusal.ts';
 import { checkKeyTime, trustedKeyFor } from './signer.ts';
 import { readStatement, type StatementShape } from './statement.ts';
@@ -55,8 +56,7 @@ function check(bytes: Uint8Array, trust: Trust, options: EnvelopeOptions): Verif
   const { keyId, payloadType, payload, signature } = readEnvelope(bytes);
   if (payloadType !== PAYLOAD_TYPE) refuse('PAYLOAD_TYPE', `the payload type is ${quoteShort(payloadType)}`);
   const key = trustedKeyFor(keyId, trust, options);
-  const digest = key.key.asymmetricKeyType === 'ed25519' ? null : 'sha256';
-  if (!verify(digest, preAuthEncoding(payloadType, payload), key.key, signature))
+  if (!isSignedBy(key, preAuthEncoding(payloadType, payload), signature))
     refuse('SIGNATURE', `the signature is not by key ${JSON.stringify(key.name)}`);
   checkKeyTime(key, options.at);
   const statement =
@@ -64,6 +64,13 @@ function check(bytes: Uint8Array, trust: Trust, options: EnvelopeOptions): Verif
   if (statement.predicateType !== options.predicateType)
     refuse('PREDICATE_TYPE', `the statement has the type ${quoteShort(statement.predicateType)}`);
   return { ...statement, keyName: key.name, statement: payload };
+}
+
+/** The signature of an SSH key is an SSHSIG. A plain signature of such a key is refused, because it names no purpose. */
+function isSignedBy({ key, id, publicKey }: LoadedKey, signed: Buffer, signature: Buffer): boolean {
+  if (isSshKeyLine(publicKey))
+    return verifySshSignature(signature, signed, STATEMENT_NAMESPACE)?.fingerprint === id;
+  return verify(key.asymmetricKeyType === 'ed25519' ? null : 'sha256', signed, key, signature);
 }
 
 interface EnvelopeShape {

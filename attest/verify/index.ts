@@ -3,7 +3,7 @@
 // - record.ts verifies our records: shape (shape.ts), trusted key (signer.ts), signature and proofs (sigstore.ts), log entry (entry.ts) and
 //   Statement (statement.ts).
 // - attestation.ts verifies Sigstore bundles of other signers, with options.ts and the steps in bundle/.
-// - envelope.ts verifies a DSSE envelope without a log.
+// - envelope.ts verifies a DSSE envelope without a log, also one that an SSH key signed.
 
 export { type AttestationVerdict, type VerifiedClaim, verifyAttestation } from './attestation.ts';
 export type { VerifiedSigner } from './bundle/signer.ts';

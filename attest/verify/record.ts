@@ -4,6 +4,7 @@ import { quoteShort } from '../../base/escape/quote.ts';
 
 import { parseFile } from '../../base/json/strict.ts';
 import { PAYLOAD_TYPE } from '../sign/index.ts';
+import { isSshKeyLine } from '../ssh/index.ts';
 import type { KeyUse, Trust } from '../trust/index.ts';
 import { checkEntryBody, trustedLogOf } from './entry.ts';
 import { type RefusalCode, refuse, VerificationRefusal } from './refusal.ts';
@@ -109,7 +110,8 @@ function verifyProof(
   const key = trustedKeyFor(bundle.hint, trust, options);
   const entity =
     recordEntityOf(bundle) ?? refuse('SHAPE', 'the Sigstore library cannot read this Sigstore bundle');
-  if (!entity.isSignedBy(key.key))
+  // An SSH key signs only SSHSIGs, and no record has one.
+  if (isSshKeyLine(key.publicKey) || !entity.isSignedBy(key.key))
     refuse('SIGNATURE', `the signature is not by key ${JSON.stringify(key.name)}`);
   // An expired or revoked key still counts for records that a checkpoint in the trust file proves to be older.
   checkKeyTime(key, options.at, isCoveredByKeptCheckpoint(key, bundle.entries));

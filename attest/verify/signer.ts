@@ -16,8 +16,11 @@ export interface KeyPurpose {
  * A key inside the bundle counts for nothing (cosign GHSA-fx35-mq7g-6g98).
  */
 export function trustedKeyFor(hint: string, trust: Trust, { use, environment }: KeyPurpose): LoadedKey {
+  // An SSH key may have one entry for each environment.
+  const entries = trust.keys.filter(({ id }) => id === hint);
   const key =
-    trust.keys.find((candidate) => candidate.id === hint) ??
+    entries.find(({ environments }) => environments.some((name) => name === environment)) ??
+    entries[0] ??
     refuse('KEY_UNKNOWN', `no trusted key has the id ${quoteShort(hint)}`);
   const name = JSON.stringify(key.name);
   if (!key.uses.includes(use)) refuse('KEY_USE', `key ${name} is not trusted for ${use}`);

@@ -27,7 +27,7 @@ import { UsageError } from '../exit.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import { openKey, signEnvelope } from '../sign/key.ts';
+import { signWithKey } from '../sign/key.ts';
 import { logIn } from './login.ts';
 
 /** Flags of every command that signs. */
@@ -127,8 +127,7 @@ export async function signAndWrite<K extends StatementKind>(
 
 async function signByKey(bytes: Uint8Array, args: Args, io: Io): Promise<string> {
   requiredFlag(args, 'key');
-  const { signer } = await openKey(keyRequest(args), io);
-  return signEnvelope(bytes, signer);
+  return signWithKey(bytes, keyRequest(args), io);
 }
 
 function refuseExisting(file: string): void {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the private key of `--key` for every command that signs, and asks for its password if needed.
-import { isKeyUri, openSigner, type Signer, signStatement, unlockKey } from '../../attest/index.ts';
+import { AttestError, isKeyUri, openSigner, type Signer, unlockKey } from '../../attest/index.ts';
+import { envelopeText, PAYLOAD_TYPE, preAuthEncoding } from '../../attest/sign/envelope.ts';
+import { isSshKeyLine } from '../../attest/ssh/index.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import { keyOf, namingFile, readKeyText, warnOfReaders } from '../../project/keys.ts';
 import { UsageError } from '../exit.ts';
@@ -22,6 +24,10 @@ export async function openKey(request: KeyRequest, io: Io): Promise<OpenedKey> {
     return { signer: await openSigner(source), source };
   }
   const text = readKeyText(request.key);
+  if (isSshKeyLine(text) || text.includes('BEGIN OPENSSH PRIVATE KEY'))
+    throw new AttestError('KEY_KIND', `cannot use key ${JSON.stringify(request.key)}: it is an SSH key`, {
+      hint: 'SSH keys sign only for people, as in countersign approve; countersign init makes a key for records, policies and artefacts',
+    });
   warnOfReaders(request.key, hostOf(io));
   try {
     const pem = await unlockKey(text, () => passwordOf(request, io));
@@ -59,9 +65,18 @@ function readPassword(file: string, io: Io): string {
   return text.replace(/\r?\n$/, '');
 }
 
-/** Signs a statement, and returns its DSSE envelope as a line of JSON. The envelope names the key, so that a reader knows which to try. */
+/** Signs a statement, and returns its DSSE envelope as a line of JSON. */
 export async function signEnvelope(statement: Uint8Array, signer: Signer): Promise<string> {
-  const { payload, payloadType, signatures } = await signStatement(statement, signer);
-  const envelope = { payload, payloadType, signatures: [{ keyid: signer.keyId, sig: signatures[0].sig }] };
-  return `${JSON.stringify(envelope)}\n`;
+  return envelopeText(statement, signer.keyId, await signer.sign(preAuthEncoding(PAYLOAD_TYPE, statement)));
+}
+
+/** Signs a person's statement with the key of `--key`, which may also be an SSH key or its `.pub` file. */
+export async function signWithKey(statement: Uint8Array, request: KeyRequest, io: Io): Promise<string> {
+  const { openSshKeyFile, signSshEnvelope, sshKeyIn } = await import('./ssh.ts');
+  const { key, passwordFile } = request;
+  const isSsh = sshKeyIn(key) !== undefined;
+  const passphrase = isSsh && passwordFile !== undefined ? readPassword(passwordFile, io) : undefined;
+  const ssh = isSsh ? await openSshKeyFile(key, io, passphrase) : undefined;
+  if (ssh !== undefined) return signSshEnvelope(statement, ssh);
+  return signEnvelope(statement, (await openKey(request, io)).signer);
 }

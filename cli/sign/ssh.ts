@@ -135,7 +135,7 @@ export async function findSshSigner(
   if (keyFile !== undefined) {
     const named = await openSshKeyFile(keyFile, io, passphrase);
     if (named === undefined) return undefined;
-    const person = personOfSshKey(project, named.key);
+    const person = personOfSshKey(project, named.key, io.now());
     if (person !== undefined) return { ...named, person };
     throw new AttestError(
       'KEY_MISMATCH',
@@ -146,7 +146,7 @@ export async function findSshSigner(
     );
   }
   const signers = (await localKeys(io)).flatMap((local) => {
-    const person = personOfSshKey(project, local.key);
+    const person = personOfSshKey(project, local.key, io.now());
     return person === undefined ? [] : [{ ...opened(local, io), person }];
   });
   const names = [...new Set(signers.map(({ person }) => person.name))];

@@ -98,14 +98,16 @@ export function credentialsDigest(
   { people = [], trust }: Pick<PeopleSettings, 'people' | 'trust'>,
   name: string,
 ): string {
-  const { keys = [], identities = [] } = people.find((one) => one.name === name) ?? {};
+  const { keys = [], ssh = [], identities = [] } = people.find((one) => one.name === name) ?? {};
   const publicKeys = keys.map((key) =>
     at(
       trust?.keys?.find((one) => at(one, 'name') === key),
       'publicKey',
     ),
   );
-  return digestOf([name, publicKeys, identities]);
+  // The entries for a key under `ssh` depend on the person's roles, so the key itself is taken.
+  const others = publicKeys.filter((key) => !ssh.some((line) => line === key));
+  return digestOf([name, [...others, ...ssh.toSorted()], identities]);
 }
 
 /** The people whose keys and logins a record binds: the counted approvers, and then the proved requester. Nobody without approvers. */

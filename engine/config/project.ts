@@ -13,6 +13,7 @@ import type { YamlReader } from '../toolchain/yaml.ts';
 import { actorFaults } from './actors.ts';
 import { settingsDigestsOf } from './binding.ts';
 import { durationMs, type ProjectDelivery } from './delivery.ts';
+import { deployerFaults } from './deployers.ts';
 import { declaredTwice } from './duplicates.ts';
 import { type Exemption, exemptionFaults } from './exemptions.ts';
 import { inventoryFaults } from './inventory.ts';
@@ -30,7 +31,8 @@ import type {
   ProjectIssuer,
   Registry,
 } from './sections.ts';
-import { type ServerSettings, withServers } from './server.ts';
+import { type ServerSettings, serverFaults, withServers } from './server.ts';
+import { sshFaults, withSshKeys } from './ssh.ts';
 import { type UiSettings, uiFaults } from './ui.ts';
 
 export type {
@@ -133,7 +135,7 @@ export function readProject(source: Source, reader: YamlReader): Project {
   }
   refuseMalformed(stated, source, document);
   refuseAmbiguous(stated, source, document);
-  return withServers({
+  const project = withServers({
     ...stated,
     environments: stated.environments ?? [],
     unmapped: stated.unmapped ?? 'deny',
@@ -141,6 +143,7 @@ export function readProject(source: Source, reader: YamlReader): Project {
     digest: hash('sha256', canonicalBytes(document.json), 'hex'),
     settingsDigests: settingsDigestsOf(stated),
   });
+  return withSshKeys(project);
 }
 
 // The schema has already checked the shape. This function only tells the compiler.
@@ -187,6 +190,9 @@ function refuseMalformed(stated: ProjectDocument, source: Source, document: Docu
     ...recordSourceFaults(stated),
     ...actorFaults(stated),
     ...uiFaults(stated),
+    ...sshFaults(stated),
+    ...deployerFaults(stated),
+    ...serverFaults(stated),
   ].map(({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }));
   if (problems.length > 0)
     throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, { problems });

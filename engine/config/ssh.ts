@@ -1,8 +1,118 @@
 // SPDX-License-Identifier: Apache-2.0
-// The key `people[].ssh` of the Project.
-import { parseSshKey, type SshKey } from '../../attest/ssh/index.ts';
-import type { PeopleSettings, Person } from './people.ts';
+// The key `people[].ssh` of the Project. A person's roles decide what their SSH keys may sign, and in which environments.
+import { isSshKeyLine, parseSshKey, type SshKey } from '../../attest/ssh/index.ts';
+import type { KeyUse } from '../../attest/trust/index.ts';
+import { messageOf } from '../../base/error.ts';
+import { textField } from '../manifest/index.ts';
+import { peopleAmong } from './deployers.ts';
+import { isAmong, type PeopleSettings, type Person, personOfKey } from './people.ts';
+import type { Project } from './project.ts';
+import type { SchemaFault } from './schema.ts';
+import type { Environment } from './sections.ts';
 
-/** The person who owns this SSH key, if any. */
-export const personOfSshKey = ({ people = [] }: PeopleSettings, key: SshKey): Person | undefined =>
-  people.find(({ ssh = [] }) => ssh.some((line) => parseSshKey(line).line === key.line));
+/** The people and groups that an environment gives a role. */
+const namedIn = ({ approvals = [], breakGlass, reinstate, deployers }: Environment): readonly string[] => [
+  ...[...approvals, breakGlass, reinstate].flatMap((rule) => rule?.from ?? []),
+  ...peopleAmong(deployers),
+];
+
+/**
+ * The entries of `waivers.from` that hold in an environment. An entry with a role in some environments holds only there, so the approvers
+ * of staging get no say in production. Any other entry, such as a security team, holds everywhere.
+ */
+function waiversIn({ waivers, environments }: Project, own: Environment): readonly string[] {
+  const [here, anywhere] = [namedIn(own), environments.flatMap(namedIn)];
+  return (waivers?.from ?? []).filter((name) => here.includes(name) || !anywhere.includes(name));
+}
+
+/** What a person's roles in one environment need. A deployer asks for waivers, and somebody else grants them. */
+function usesOf(person: Person, project: Project, environment: Environment): readonly KeyUse[] {
+  const { approvals = [], breakGlass, reinstate, deployers } = environment;
+  const approvers = approvals.flatMap(({ from }) => from);
+  const holders: readonly (readonly [KeyUse, readonly string[]])[] = [
+    ['approval', [...approvers, ...(reinstate?.from ?? [])]],
+    ['waiver', project.waivers ? [...waiversIn(project, environment), ...peopleAmong(deployers)] : []],
+    ['break-glass', breakGlass?.from ?? []],
+    ['lock', approvers],
+  ];
+  return holders.filter(([, from]) => isAmong(person, from)).map(([use]) => use);
+}
+
+/** An entry gives all its uses in all its environments, so environments with other uses get another entry. */
+function entriesOf(person: Person, keys: readonly SshKey[], project: Project) {
+  const roles = project.environments
+    .map((environment) => ({ name: environment.name, uses: usesOf(person, project, environment) }))
+    .filter(({ uses }) => uses.length > 0);
+  const groups = [...Map.groupBy(roles, ({ uses }) => uses.join()).values()];
+  return keys.flatMap(({ fingerprint, line }) =>
+    groups.map((group, index) => ({
+      name: `${person.name.slice(0, 128)} ${fingerprint}${index === 0 ? '' : ` ${index + 1}`}`,
+      person: person.name,
+      uses: [...new Set(group.flatMap(({ uses }) => uses))],
+      environments: group.map(({ name }) => name),
+      publicKey: line,
+    })),
+  );
+}
+
+/** Adds what `people[].ssh` stands for to `trust.keys` and `people[].keys`, and drops the comments of the keys. Call `sshFaults` first. */
+export function withSshKeys(project: Project): Project {
+  const { people = [], trust = {} } = project;
+  if (people.every(({ ssh }) => ssh === undefined)) return project;
+  const expanded = people.map((person) => {
+    if (person.ssh === undefined) return { person, entries: [] };
+    const own = person.ssh.map(parseSshKey);
+    const entries = entriesOf(person, own, project);
+    const keys = [...(person.keys ?? []), ...entries.map(({ name }) => name)];
+    return { person: { ...person, ssh: own.map(({ line }) => line), keys }, entries };
+  });
+  return {
+    ...project,
+    people: expanded.map(({ person }) => person),
+    trust: { ...trust, keys: [...(trust.keys ?? []), ...expanded.flatMap(({ entries }) => entries)] },
+  };
+}
+
+/** Finds SSH keys that are invalid, and keys that are listed twice. A key of two people would count for both. */
+export function sshFaults({ people = [], trust }: PeopleSettings): readonly SchemaFault[] {
+  const trusted = (trust?.keys ?? []).flatMap((key, index) => {
+    const [line = '', name = ''] = [textField(key, 'publicKey'), textField(key, 'name')];
+    const owner = personOfKey(people, name)?.name ?? name;
+    return isSshKeyLine(line)
+      ? [{ line, owner, pointer: `/trust/keys/${index}/publicKey`, mayRepeat: true }]
+      : [];
+  });
+  const listed = people.flatMap(({ name: owner, ssh = [] }, index) =>
+    ssh.map((line, at) => ({ line, owner, pointer: `/people/${index}/ssh/${at}`, mayRepeat: false })),
+  );
+  const owners = new Map<string, string>();
+  return [...trusted, ...listed].flatMap(({ line, owner, pointer, mayRepeat }) => {
+    try {
+      const { fingerprint } = parseSshKey(line);
+      const earlier = owners.get(fingerprint);
+      owners.set(fingerprint, earlier ?? owner);
+      if (earlier === undefined || (mayRepeat && earlier === owner)) return [];
+      return [{ message: `SSH key ${fingerprint} already belongs to ${JSON.stringify(earlier)}`, pointer }];
+    } catch (error) {
+      return [{ message: messageOf(error), pointer }];
+    }
+  });
+}
+
+/** The person who owns this SSH key, by `people[].ssh` or by an entry of `trust.keys` whose dates include `now`. */
+export function personOfSshKey(
+  { people = [], trust }: PeopleSettings,
+  key: SshKey,
+  now: Date,
+): Person | undefined {
+  const isKey = (line = ''): boolean => line.trim().split(/\s+/, 2).join(' ') === key.line;
+  const entry = trust?.keys?.find((one) => {
+    const time = (name: string): number => Date.parse(textField(one, name) ?? '');
+    const at = now.getTime();
+    const isOutside = at < time('notBefore') || at > time('notAfter') || at >= time('revokedAt');
+    return isKey(textField(one, 'publicKey')) && !isOutside;
+  });
+  return (
+    people.find(({ ssh = [] }) => ssh.some(isKey)) ?? personOfKey(people, textField(entry, 'name') ?? '')
+  );
+}

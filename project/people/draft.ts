@@ -56,7 +56,9 @@ export async function acceptSigned<K extends StatementKind>(
     throw new AttestError('KEY_MISMATCH', `this ${kind} would not count: ${signed.reason}`, {
       hint:
         file.proof === undefined
-          ? 'list the key under trust.keys in the Project with this use and environment, and under its person in people'
+          ? text.includes('"keyid":"SHA256:')
+            ? 'an SSH key counts where its person has a role: have the key or the role added with countersign protect'
+            : 'list the key under trust.keys in the Project with this use and environment, and under its person in people'
           : 'nothing was signed: check login in the Project, and the identities of this person in people',
     });
   checkSigner?.(signed);
