@@ -53,7 +53,9 @@ export function findProject(file: string | undefined, reader: YamlReader): Loade
       : { ...registry, certificates: join(directory, registry.certificates) },
   );
   const issuers = project.issuers?.map((issuer) =>
-    'file' in issuer.jwks ? { ...issuer, jwks: { file: join(directory, issuer.jwks.file) } } : issuer,
+    issuer.jwks && 'file' in issuer.jwks
+      ? { ...issuer, jwks: { file: join(directory, issuer.jwks.file) } }
+      : issuer,
   );
   const own = {
     ...(registries === undefined ? {} : { registries }),

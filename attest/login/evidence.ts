@@ -8,8 +8,9 @@ import { at } from '../../base/json/fields.ts';
 import { parseFile } from '../../base/json/strict.ts';
 import { PAYLOAD_TYPE } from '../sign/index.ts';
 import { readCompact } from '../tokens/compact.ts';
-import { type TokenIssuer, verifyToken } from '../tokens/index.ts';
+import { type TokenIssuer, type VerifiedToken, verifyToken } from '../tokens/index.ts';
 import { TokenRefusal } from '../tokens/refusal.ts';
+import { type VoucherTrust, vouchedKeyring } from './voucher.ts';
 
 /** The media type of a statement that a person signed by logging in. */
 const LOGIN_MEDIA_TYPE = 'application/vnd.countersign.login+json;version=1';
@@ -32,6 +33,8 @@ export type LoginVerdict =
       readonly subject: string;
       /** The signed statement. */
       readonly payload: Uint8Array;
+      readonly idToken: string;
+      readonly token: VerifiedToken;
     }
   | { readonly ok: false; readonly reason: string };
 
@@ -43,19 +46,21 @@ export function isLogin(bytes: Uint8Array): boolean {
   return bytes.length <= MAX_BYTES && at(parseFile(bytes)?.value, 'mediaType') === LOGIN_MEDIA_TYPE;
 }
 
-/** Writes the evidence: the statement and the token that was issued for it. */
-export function loginEvidence(payload: Uint8Array, idToken: string): string {
+/** Writes the evidence: the statement and the token that was issued for it, and the server's voucher if there is one. */
+export function loginEvidence(payload: Uint8Array, idToken: string, voucher?: object): string {
   return `${JSON.stringify({
     mediaType: LOGIN_MEDIA_TYPE,
     payloadType: PAYLOAD_TYPE,
     payload: Buffer.from(payload).toString('base64'),
     idToken,
+    voucher,
   })}\n`;
 }
 
 /**
  * Verifies that a person logged in to sign exactly these bytes. Verification works offline, even years after the login. It uses the stored
- * keys of the issuer. The time in the token must match the time in the statement. Malformed evidence gives a refusal, never an exception.
+ * keys of the issuer, or else the key in the server's voucher. The time in the token must match the time in the statement. Malformed
+ * evidence gives a refusal, never an exception.
  *
  * A token stays valid as long as its keys are stored. To stop accepting a person's signatures, remove the person from `people`.
  * @param statedAt reads the time from the statement
@@ -63,7 +68,7 @@ export function loginEvidence(payload: Uint8Array, idToken: string): string {
  */
 export async function verifyLogin(
   bytes: Uint8Array,
-  issuer: TokenIssuer,
+  issuer: Omit<TokenIssuer, 'keyring'> & { readonly keyring: TokenIssuer['keyring'] | VoucherTrust },
   { statedAt, now }: { readonly statedAt: (payload: Uint8Array) => Date; readonly now: Date },
 ): Promise<LoginVerdict> {
   const evidence = bytes.length > MAX_BYTES ? undefined : parseFile(bytes)?.value;
@@ -71,16 +76,24 @@ export async function verifyLogin(
     (name) => at(evidence, name),
   );
   const payload = typeof encoded === 'string' ? decodeAnyBase64(encoded) : undefined;
-  const isExact = Object.keys(Object(evidence)).length === 4 && mediaType === LOGIN_MEDIA_TYPE;
+  const voucher = at(evidence, 'voucher');
+  const isExact =
+    Object.keys(Object(evidence)).length === (voucher === undefined ? 4 : 5) &&
+    mediaType === LOGIN_MEDIA_TYPE;
   if (!isExact || payloadType !== PAYLOAD_TYPE || payload === undefined || typeof idToken !== 'string')
     return refusal('this is not evidence of a login with a statement and its token');
   const issuedMs = issuedAt(idToken);
   if (typeof issuedMs === 'string') return refusal(issuedMs);
   if (issuedMs > now.getTime() + SKEW_MS) return refusal('its token was issued in the future');
+  const keyring =
+    'keyOf' in issuer.keyring
+      ? issuer.keyring
+      : vouchedKeyring(voucher, { idToken, issuer: issuer.issuer }, issuer.keyring);
+  if (typeof keyring === 'string') return refusal(keyring);
   // The token expired long ago, so it is verified as of the time at which it was issued.
   const verdict = await verifyToken(
     idToken,
-    [{ ...issuer, allowsOtherAudiences: true }],
+    [{ ...issuer, keyring, allowsOtherAudiences: true }],
     new Date(issuedMs),
     MAX_LOGIN_CHARACTERS,
   );
@@ -95,7 +108,7 @@ export async function verifyLogin(
     );
   if (!(lateMs <= MAX_LATE_MS))
     return refusal('its token was not issued within 15 minutes after the statement was made');
-  return { ok: true, issuer: name, subject, payload };
+  return { ok: true, issuer: name, subject, payload, idToken, token: verdict.token };
 }
 
 const refusal = (reason: string): LoginVerdict => ({ ok: false, reason });

@@ -56,14 +56,16 @@ export async function logInByBrowser(provider: Provider, options: BrowserLoginOp
   return finishLogin(provider, options, await options.receive(beginLogin(provider, options)));
 }
 
+const scopeOf = (scopes: readonly string[] = []): string => [...new Set(['openid', ...scopes])].join(' ');
+
 /** Returns the address at the provider that a browser must open. */
 export function beginLogin(provider: Provider, request: CodeRequest): string {
-  const { nonce, verifier, state, redirectUri, scopes = [], prompt } = request;
+  const { nonce, verifier, state, redirectUri, scopes, prompt } = request;
   const url = new URL(provider.authorizationEndpoint);
   const query = {
     response_type: 'code',
     client_id: provider.clientId,
-    scope: [...new Set(['openid', ...scopes])].join(' '),
+    scope: scopeOf(scopes),
     redirect_uri: redirectUri,
     state,
     nonce,
@@ -113,7 +115,7 @@ function postAsClient(
 }
 
 /** The parameters of a login on another device. */
-export interface DeviceLoginOptions extends Pick<CodeRequest, 'nonce' | 'secret'> {
+export interface DeviceLoginOptions extends Pick<CodeRequest, 'nonce' | 'secret' | 'scopes'> {
   /** Shows the person which address to open and which code to type. */
   readonly show: (address: string, code: string) => void;
   readonly wait: (ms: number) => Promise<void>;
@@ -133,7 +135,7 @@ export async function logInByDevice(provider: Provider, options: DeviceLoginOpti
   const { deviceEndpoint, tokenEndpoint } = provider;
   if (deviceEndpoint === undefined)
     throw loginUnavailable('the provider has no device flow: use --login browser');
-  const form = { scope: 'openid', nonce: options.nonce };
+  const form = { scope: scopeOf(options.scopes), nonce: options.nonce };
   const { status, value } = await postAsClient(provider, deviceEndpoint, form, options.secret);
   refuseError(value);
   const [device, user, address] = ['device_code', 'user_code', 'verification_uri'].map((name) =>
@@ -180,7 +182,7 @@ const MAX_SHOWN = 400;
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [
     /^invalid_scope|AADSTS650053/,
-    'remove the scopes that the provider does not know from ui.clusterUser.scopes in the Project',
+    'remove the scopes that the provider does not know from login.scopes or ui.clusterUser.scopes in the Project',
   ],
   [
     /redirect[_ ]ur[il]/i,

@@ -36,15 +36,9 @@ const MAX_BYTES = 256 * 1024;
  * @throws {AttestError} LOGIN_UNAVAILABLE
  * @see https://openid.net/specs/openid-connect-discovery-1_0.html#ProviderConfig
  */
-export async function findProvider({ issuer, clientId, discovery }: ProviderSettings): Promise<Provider> {
-  const url = new URL(discovery ?? `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
-  const rules = rulesForService(url);
-  const { status, value } = await requestJson({ method: 'GET', url, rules });
-  if (status !== 200)
-    throw loginUnavailable(`${JSON.stringify(url.host)} answered ${status} instead of its configuration`);
-  // The configuration of another issuer would send people to the wrong login.
-  if (at(value, 'issuer') !== issuer)
-    throw loginUnavailable(`the configuration belongs to issuer ${JSON.stringify(at(value, 'issuer'))}`);
+export async function findProvider(settings: ProviderSettings): Promise<Provider> {
+  const { clientId } = settings;
+  const { value, rules } = await readConfiguration(settings);
   const [authorizationEndpoint, tokenEndpoint, jwksUri] = [
     'authorization_endpoint',
     'token_endpoint',
@@ -64,6 +58,29 @@ export async function findProvider({ issuer, clientId, discovery }: ProviderSett
     ...(deviceEndpoint === undefined ? {} : { deviceEndpoint }),
     ...(isPostOnly && { takesSecretInForm: true }),
   };
+}
+
+async function readConfiguration({
+  issuer,
+  discovery,
+}: ProviderSettings): Promise<{ readonly value: unknown; readonly rules: NetworkRules }> {
+  const url = new URL(discovery ?? `${issuer.replace(/\/$/, '')}/.well-known/openid-configuration`);
+  const rules = rulesForService(url);
+  const { status, value } = await requestJson({ method: 'GET', url, rules });
+  if (status !== 200)
+    throw loginUnavailable(`${JSON.stringify(url.host)} answered ${status} instead of its configuration`);
+  // The configuration of another issuer would send people to the wrong login.
+  if (at(value, 'issuer') !== issuer)
+    throw loginUnavailable(`the configuration belongs to issuer ${JSON.stringify(at(value, 'issuer'))}`);
+  return { value, rules };
+}
+
+/** Returns the keys that an issuer currently publishes. An issuer of jobs has no endpoints for a login. @throws {AttestError} LOGIN_UNAVAILABLE */
+export async function discoverKeys(settings: ProviderSettings): Promise<Uint8Array> {
+  const { value, rules } = await readConfiguration(settings);
+  const jwksUri = endpointOf(value, 'jwks_uri');
+  if (jwksUri === undefined) throw loginUnavailable('the configuration of the provider lacks jwks_uri');
+  return fetchKeys({ jwksUri, rules });
 }
 
 function endpointOf(value: unknown, name: string): string | undefined {
@@ -92,7 +109,10 @@ export function postToProvider(
 }
 
 /** Returns the keys that a provider currently publishes. @throws {AttestError} LOGIN_UNAVAILABLE */
-export async function fetchKeys({ jwksUri, rules }: Provider): Promise<Uint8Array> {
+export async function fetchKeys({
+  jwksUri,
+  rules,
+}: Pick<Provider, 'jwksUri' | 'rules'>): Promise<Uint8Array> {
   const { status, body } = await requestJson({ method: 'GET', url: new URL(jwksUri), rules });
   if (status === 200) return body;
   throw loginUnavailable(`${JSON.stringify(new URL(jwksUri).host)} answered ${status} instead of its keys`);

@@ -5,7 +5,7 @@
 import { SKEW_MS } from '../../base/clock.ts';
 import { bytewise } from '../../base/text.ts';
 import { outOfDate } from '../config/out_of_date.ts';
-import { type ApprovalRule, isAmong, type Person } from '../config/people.ts';
+import type { ApprovalRule, Person } from '../config/people.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
 import { readListing } from '../record/listing.ts';
 import type { ObjectSet } from '../record/set.ts';
@@ -18,12 +18,12 @@ import {
   rejectionRemedy,
   rejectionsOfSet,
 } from './rejection.ts';
+import { isSignerAmong, type Signer, underOneName } from './signers.ts';
 
 /** An approval with a valid signature, as plain values. */
-export interface Approval {
+export interface Approval extends Signer {
   /** The id of the approval's statement. */
   readonly id: string;
-  readonly person: string;
   readonly environment: string;
   readonly role: string;
   /** SHA-256 (hex) of what was approved: a set of objects or another statement. */
@@ -62,6 +62,8 @@ export interface ApprovalRequirement {
   readonly people: readonly Person[];
   /** Whether the requester must be proved (`verified`), or a claimed name is enough (`asserted`). */
   readonly requester: 'verified' | 'asserted';
+  /** Whether the environment lists deployers, who ask for changes with `deploy`. It only affects the advice. */
+  readonly hasDeployers?: boolean;
   readonly projectDigest: string;
   readonly settingsDigest?: string;
   readonly given: readonly Approval[];
@@ -126,9 +128,10 @@ export function countApprovals(requirement: ApprovalRequirement, context: Approv
     // Expired approvals of other sets are not reported: every folder collects them over time.
     else if (why !== 'set' || !isExpired(approval, context)) excluded.push({ person: approval.person, why });
   }
-  const chosen = assignRoles(eligible, requirement.rules);
+  const distinct = underOneName(eligible);
+  const chosen = assignRoles(distinct, requirement.rules);
   // `left`: people beyond the required number, who are listed once too. `twice`: further approvals of people who already count.
-  const left = eligible.filter(({ person }) => !chosen.some((one) => one.person === person));
+  const left = distinct.filter(({ person }) => !chosen.some((one) => one.person === person));
   const twice = eligible.filter((one) => !chosen.includes(one) && !left.includes(one));
   return {
     required: requirement.rules.map(({ role, count }) => ({ role, count })),
@@ -231,13 +234,8 @@ function isServerBehind(requirement: ApprovalRequirement, context: ApprovalConte
 }
 
 /** The rules that this approval can satisfy. */
-function rulesFor(
-  { person: name, role }: Approval,
-  { rules, people }: ApprovalRequirement,
-): readonly ApprovalRule[] {
-  const person = people.find((one) => one.name === name);
-  return person === undefined ? [] : rules.filter((rule) => rule.role === role && isAmong(person, rule.from));
-}
+const rulesFor = (approval: Approval, { rules, people }: ApprovalRequirement): readonly ApprovalRule[] =>
+  rules.filter(({ role, from }) => role === approval.role && isSignerAmong(approval, people, from));
 
 /**
  * Chooses approvals so that as many required slots as possible are filled and each person fills only one. A person with two roles gets the
@@ -276,6 +274,9 @@ export const APPROVAL_RULE = 'approval.missing';
 /** The rule of findings about an unproved requester, who could be the same person as the approver. */
 const REQUESTER_RULE = 'approval.requester';
 
+const DEPLOY_REMEDY =
+  'run countersign deploy in place of check: it proves who asks, waits for the approvals and applies the change';
+
 /** Why an approval is not counted, as a phrase that follows the name of the person. */
 export const EXCLUSION_PHRASES = {
   requester: 'requested the change',
@@ -313,14 +314,16 @@ export function approvalFindings(
     ({ person, why }) => `${person} ${(why === 'set' && near.get(person)) || EXCLUSION_PHRASES[why]}`,
   );
   const why = [...new Set(phrases)];
+  const isBeforeDeploy = requirement.hasDeployers === true && requester === undefined;
   const missing = count.required.flatMap(({ role, count: wanted }) => {
     const got = count.got.filter((one) => one.role === role).length;
     if (got >= wanted) return [];
     const message = `role ${JSON.stringify(role)} has ${got} of ${wanted} approvals of sha256:${setDigest}`;
     const usual = {
       message: why.length === 0 ? message : `${message} (${why.join(', ')})`,
-      remedy:
-        near.size > 0
+      remedy: isBeforeDeploy
+        ? DEPLOY_REMEDY
+        : near.size > 0
           ? 'give approve and check the same --application, --revision and --delete, or approve the set of this check: countersign approve PATH --listing RECORD.set.txt'
           : 'ask a person who neither requested nor wrote the change to run countersign approve',
     };
@@ -333,7 +336,8 @@ export function approvalFindings(
   const rejected = rejectionsOfSet(requirement, setDigest, listed).map((one) =>
     finding(REJECTED_RULE, rejectedText(one, `sha256:${setDigest}`), rejectionRemedy(one)),
   );
-  if (isKnown) return [...rejected, ...missing];
+  // The missing approvals already deny, and `deploy` will prove the requester.
+  if (isKnown || (isBeforeDeploy && missing.length > 0)) return [...rejected, ...missing];
   return [
     ...rejected,
     ...missing,
@@ -342,9 +346,23 @@ export function approvalFindings(
       requester === undefined
         ? 'the requester is not known, so requester and approver could be the same person'
         : `requester ${JSON.stringify(requester.id)} is only claimed, not proved`,
-      'sign the record with the key of a person in the Project (--record, --key), or set requester: asserted for the environment',
+      requester?.how === 'oidc'
+        ? unknownAccountRemedy(requester.id)
+        : isBeforeDeploy
+          ? DEPLOY_REMEDY
+          : 'sign the record with the key of a person in the Project (--record, --key), or set requester: asserted for the environment',
     ),
   ];
+}
+
+/** The token is valid, but its holder could be one of the approvers. `id` is an address, or an issuer and a subject. */
+function unknownAccountRemedy(id: string): string {
+  const [issuer, subject] = id.split(/ (.*)/s);
+  const entry =
+    subject === undefined
+      ? `email: ${JSON.stringify(id)}`
+      : `identities: [{issuer: ${JSON.stringify(issuer)}, subject: ${JSON.stringify(subject)}}]`;
+  return `list this account under people with ${entry}; jobs of unlisted people count only if each approver has an identity at the job's issuer, or is known by email and the job runs in GitLab`;
 }
 
 /** For each person who does not count but has approved the same objects in another set: how the latest such set differs. */

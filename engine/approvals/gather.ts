@@ -4,7 +4,7 @@
 
 import { HOUR_MS } from '../../base/units.ts';
 import { settingsDigestOf } from '../config/binding.ts';
-import { type BreakGlassRule, isAmong, type Person, type WaiverRule } from '../config/people.ts';
+import type { BreakGlassRule, Person, WaiverRule } from '../config/people.ts';
 import type { Environment, Project } from '../config/project.ts';
 import type { StatementsInForce } from './apply.ts';
 import type { Approval } from './approval.ts';
@@ -21,6 +21,7 @@ import {
   type SignedOf,
   type StatementFile,
 } from './signed.ts';
+import { isSameSigner, isSignerAmong, type Signer, underOneName } from './signers.ts';
 import type { Predicates } from './statement.ts';
 import { keyUsesById, verifiedAt } from './unverified.ts';
 import { isWaivable, scopeDigest, type Waiver } from './waiver.ts';
@@ -92,6 +93,7 @@ export function gather(files: readonly StatementFile[], options: GatherOptions):
               rules: environment.approvals,
               people,
               requester: environment.requester ?? 'verified',
+              ...(environment.deployers === undefined ? {} : { hasDeployers: true }),
               projectDigest: project.digest,
               ...(settingsDigest === undefined ? {} : { settingsDigest }),
               given: approvalsOf(index, options),
@@ -109,8 +111,8 @@ interface StatementIndex {
   readonly people: readonly Person[];
   of<K extends AnySignedStatement['kind']>(kind: K): readonly SignedOf<K>[];
   isRevoked(one: AnySignedStatement): boolean;
-  /** The approvals of a statement in a role, without revoked ones and without those of the people in `except`. */
-  approversOf(id: string, role: string, except: readonly string[]): readonly SignedOf<'approval'>[];
+  /** The approvals of a statement in a role, without revoked ones and without those of its own signer, `except`. */
+  approversOf(id: string, role: string, except: Signer): readonly SignedOf<'approval'>[];
 }
 
 function indexStatements(all: readonly AnySignedStatement[], people: readonly Person[]): StatementIndex {
@@ -126,7 +128,7 @@ function indexStatements(all: readonly AnySignedStatement[], people: readonly Pe
     approversOf: (id, role, except) =>
       index
         .of('approval')
-        .filter((one) => !isRevoked(one) && !except.includes(one.person))
+        .filter((one) => !isRevoked(one) && !isSameSigner(one, except))
         .filter(
           ({ statement: { subject, predicate } }) =>
             predicate.role === role && subject[0]?.digest.sha256 === id,
@@ -150,8 +152,8 @@ function waiversOf(index: StatementIndex, rule: WaiverRule | undefined, notes: s
       return refuse(`rule ${JSON.stringify(predicate.rule)} can never be waived`);
     if (rule === undefined) return refuse('the Project allows nobody to approve waivers');
     const approvals = index
-      .approversOf(one.id, 'waiver', [one.person])
-      .filter(({ person }) => isListedPerson(index.people, person, rule.from));
+      .approversOf(one.id, 'waiver', one)
+      .filter((approval) => isSignerAmong(approval, index.people, rule.from));
     const [approval] = [...approvals].sort(
       (a, b) => Date.parse(b.statement.predicate.expires) - Date.parse(a.statement.predicate.expires),
     );
@@ -176,8 +178,6 @@ function waiversOf(index: StatementIndex, rule: WaiverRule | undefined, notes: s
   });
 }
 
-const isListedPerson = (people: readonly Person[], name: string, from: readonly string[]): boolean =>
-  people.some((person) => person.name === name && isAmong(person, from));
 const later = (a: string, b: string): string => (Date.parse(a) < Date.parse(b) ? b : a);
 const earlier = (a: string, b: string): string => (Date.parse(a) < Date.parse(b) ? a : b);
 
@@ -188,6 +188,8 @@ function approvalsOf(index: StatementIndex, options: GatherOptions): readonly Ap
     return {
       id: one.id,
       person: one.person,
+      ...(one.groups && { groups: one.groups }),
+      ...(one.account && { account: one.account }),
       environment: predicate.environment,
       role: predicate.role,
       digest: subject[0]?.digest.sha256 ?? '',
@@ -220,11 +222,11 @@ function rejectionsOf(
   return index
     .of('rejection')
     .filter((one) => !index.isRevoked(one))
-    .flatMap(({ id, person, how, file, statement: { subject, predicate } }): Rejection[] => {
+    .flatMap(({ id, person, groups = [], how, file, statement: { subject, predicate } }): Rejection[] => {
       const { role, reason, time, outline } = predicate;
       // A signer who has left the Project gets here only if a server verified the rejection, and the role, while they were still listed.
-      const hasLeft = !index.people.some(({ name }) => name === person);
-      const fault = hasLeft ? undefined : roleFault({ person, role }, environment, index.people);
+      const hasLeft = groups.length === 0 && !index.people.some(({ name }) => name === person);
+      const fault = hasLeft ? undefined : roleFault({ person, groups, role }, environment, index.people);
       if (fault === undefined)
         return [
           {
@@ -286,7 +288,7 @@ function breakGlassOf(
         Date.parse(predicate.until) > from,
     );
     const untils = new Map<string, number>();
-    for (const { person, statement } of together)
+    for (const { person, statement } of underOneName(together))
       untils.set(person, Math.max(untils.get(person) ?? 0, Date.parse(statement.predicate.until)));
     // With the signers' ends sorted latest first, the quorum is lost at the end in position `quorum`. Undefined: too few have signed.
     const until = [...untils.values()].sort((a, b) => b - a)[quorum - 1];
@@ -319,7 +321,7 @@ function breakGlassFault(
   if (index.isRevoked(one)) return 'it was revoked';
   if (subject[0]?.digest.sha256 !== environmentDigest(environment))
     return 'its subject does not match its environment';
-  if (!isListedPerson(index.people, one.person, rule.from))
+  if (!isSignerAmong(one, index.people, rule.from))
     return `${one.person} may not use break-glass in this environment`;
   const hours = (Date.parse(predicate.until) - Date.parse(predicate.time)) / HOUR_MS;
   const most = rule.longestHours ?? DEFAULT_LONGEST_HOURS;
@@ -342,7 +344,7 @@ function locksOf(index: StatementIndex, at: Date, notes: string[]): readonly Rel
     if (before === undefined) return [{ one }];
     if (before.release === release && !weakens(entries, before.entries)) return [{ one }];
     const ends = index
-      .approversOf(one.id, 'lock', [one.person])
+      .approversOf(one.id, 'lock', one)
       .map(({ statement }) => statement.predicate.expires)
       .sort((a, b) => Date.parse(b) - Date.parse(a));
     const [until] = ends;

@@ -5,7 +5,7 @@
 // - statement.ts writes and reads the formats. unverified.ts looks into a file, and signed.ts verifies its signature.
 // - gather.ts finds the statements that are in force in an environment. imported.ts checks approvals from GitLab and GitHub.
 // - orders.ts reads rollbacks and reinstatements, and revoked_sets.ts revoked sets. reviews.ts lists the reviews after a break-glass.
-// - signatories.ts lists the people who can sign.
+// - signatories.ts lists the people who can sign. signers.ts compares a signer with a rule, and with other signers.
 //
 // Applying them to an evaluation, as plain values:
 // - apply.ts combines approval.ts, rejection.ts, waiver.ts, break_glass.ts and lock.ts.
@@ -53,6 +53,7 @@ export {
   type SignedOf,
   type StatementFile,
 } from './signed.ts';
+export { isSignerAmong, type Signer } from './signers.ts';
 export {
   type Predicates,
   predicateTypeOfKind,

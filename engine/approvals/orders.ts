@@ -3,11 +3,12 @@
 // reinstatement brings approved sets into force in a rebuilt cluster, and needs a quorum. The webhook checks an order's times at each
 // admission.
 
-import { type ApprovalRule, DEFAULT_REINSTATE_QUORUM, isAmong, type Person } from '../config/people.ts';
+import { type ApprovalRule, DEFAULT_REINSTATE_QUORUM, type Person } from '../config/people.ts';
 import { type Environment, startSeconds } from '../config/project.ts';
 import type { Order } from '../delivery/bundle/set.ts';
 import { assignRoles } from './approval.ts';
 import { type AnySignedStatement, revocationTimes, type SignedOf } from './signed.ts';
+import { isSignerAmong, type Signer, underOneName } from './signers.ts';
 
 type Reinstatement = SignedOf<'reinstatement'>;
 
@@ -53,15 +54,17 @@ export function reinstateRules({ reinstate, approvals = [] }: Environment): read
 
 /** The rules that these signers do not satisfy, each with the number of signatures that it still needs. Each person counts once. */
 export function missingSignatures(
-  signers: readonly string[],
+  signers: readonly (string | Signer)[],
   { environment, people }: OrderContext,
 ): ApprovalRule[] {
   const rules = reinstateRules(environment);
-  const eligible = people
-    .filter(({ name }) => signers.includes(name))
-    .flatMap((person) =>
-      rules.filter(({ from }) => isAmong(person, from)).map(({ role }) => ({ person: person.name, role })),
-    );
+  const eligible = underOneName(
+    signers.map((one) => (typeof one === 'string' ? { person: one } : one)),
+  ).flatMap((signer) =>
+    rules
+      .filter(({ from }) => isSignerAmong(signer, people, from))
+      .map(({ role }) => ({ person: signer.person, role })),
+  );
   const chosen = assignRoles(eligible, rules);
   return rules
     .map((rule) => ({ ...rule, count: rule.count - chosen.filter(({ role }) => role === rule.role).length }))
@@ -99,26 +102,25 @@ export function signersOf(
 /** Tries each reinstatement as the last signature of a quorum, and gives an order for each one that completes a quorum. */
 function reinstatementsIn(signed: readonly AnySignedStatement[], context: OrderContext): readonly Order[] {
   const rules = reinstateRules(context.environment);
-  const may = (name: string): boolean =>
-    context.people.some((person) => person.name === name && rules.some(({ from }) => isAmong(person, from)));
+  const may = (signer: Signer): boolean =>
+    rules.some(({ from }) => isSignerAmong(signer, context.people, from));
   const orders = signed.flatMap((last): Order[] => {
     if (last.kind !== 'reinstatement') return [];
-    const together = signersOf(last, signed).filter(({ person }) => may(person));
+    const together = signersOf(last, signed).filter(may);
     if (!together.includes(last)) return [];
-    const peopleUntil = (end: number): readonly string[] =>
-      [
-        ...new Set(
-          together.filter((one) => endOf(one, REINSTATE_MOST_MS) >= end).map(({ person }) => person),
-        ),
-      ].sort();
+    const lasting = (end: number): readonly Signer[] =>
+      together.filter((one) => endOf(one, REINSTATE_MOST_MS) >= end);
     // The order lasts as long as enough signatures do.
     const end = together
       .map((one) => endOf(one, REINSTATE_MOST_MS))
       .sort((a, b) => b - a)
-      .find((one) => missingSignatures(peopleUntil(one), context).length === 0);
+      .find((one) => missingSignatures(lasting(one), context).length === 0);
     if (end === undefined) return [];
     const { environment, clusterUid, time } = last.statement.predicate;
-    const [until, people] = [new Date(end).toISOString(), peopleUntil(end)];
+    const [until, people] = [
+      new Date(end).toISOString(),
+      [...new Set(lasting(end).map(({ person }) => person))].sort(),
+    ];
     return [
       { kind: 'reinstate', id: last.id, environment, time, sets: setsOf(last), clusterUid, until, people },
     ];

@@ -2,10 +2,11 @@
 // A rejection is a signed veto: it denies one set of objects in one environment, despite any approvals, until its signer revokes it. Unlike
 // an approval, it also counts from the requester or an author. Otherwise naming somebody with the unproved `--author` would void their
 // veto.
-import { isAmong, type Person } from '../config/people.ts';
+import type { Person } from '../config/people.ts';
 import type { Environment } from '../config/project.ts';
 import { isLarge, type ListedObjects, type RecordedSet } from '../record/listing.ts';
 import { type ApprovedOutline, isSameChange } from './outline.ts';
+import { isSignerAmong, type Signer } from './signers.ts';
 
 /** A rejection in force, as plain values. */
 export interface Rejection {
@@ -28,14 +29,14 @@ export const REJECTED_RULE = 'approval.rejected';
 
 /** Why a person may neither approve nor reject in a role; undefined if they may. */
 export function roleFault(
-  { person: name, role }: Pick<Rejection, 'person' | 'role'>,
+  { role, ...signer }: Signer & Pick<Rejection, 'role'>,
   { approvals = [] }: Pick<Environment, 'approvals'>,
   people: readonly Person[],
 ): string | undefined {
   const from = approvals.find((rule) => rule.role === role)?.from ?? [];
-  return people.some((person) => person.name === name && isAmong(person, from))
+  return isSignerAmong(signer, people, from)
     ? undefined
-    : `${name} does not have the role ${JSON.stringify(role)}`;
+    : `${signer.person} does not have the role ${JSON.stringify(role)}`;
 }
 
 type WithRejections = { readonly rejections?: readonly Rejection[] } | undefined;

@@ -8,6 +8,7 @@ import { at } from '../../base/json/fields.ts';
 import { type Person, personOfIdentity, personOfKey } from '../config/people.ts';
 import { EngineError } from '../error.ts';
 import { forgeChangeId, type ImportOrigin } from './imported.ts';
+import type { Signer } from './signers.ts';
 import {
   predicateTypeOfKind,
   readStatementOf,
@@ -16,9 +17,9 @@ import {
   statementId,
 } from './statement.ts';
 import {
+  keyTimeFor,
   liftsRejection,
   RESTRICTING_KINDS,
-  RETROACTIVE_KINDS,
   readUnverifiedStatement,
   requiredKeyUse,
   type UnverifiedStatement,
@@ -48,14 +49,15 @@ export type FileProof =
       readonly uses: readonly string[];
       /** Names of environments; `*` stands for all. */
       readonly environments: readonly string[];
+      /** The person behind the login. Absent: the listed person with this issuer and subject. */
+      readonly signer?: Signer;
     }
   | { readonly ok: false; readonly reason: string };
 
 /** A statement of one kind with a valid signature, and its signer. `how` is `forge` if it was imported from GitLab or GitHub. */
-export interface SignedOf<K extends StatementKind> {
+export interface SignedOf<K extends StatementKind> extends Signer {
   readonly kind: K;
   readonly id: string;
-  readonly person: string;
   readonly how: 'key' | 'login' | 'forge';
   readonly file: string;
   readonly statement: Statement<K>;
@@ -206,10 +208,14 @@ export function readSigned(file: StatementFile, context: SignatureContext): AnyS
   const proved = firstTrustedSigner(checks, (question) => signerOf(file, question, context));
   // A text in `proved` is a refusal. A lock, revocation or rejection that a server verified earlier keeps its signer despite that.
   const earlier = RESTRICTING_KINDS.has(kind) ? file.verifiedAs : undefined;
-  const signer = typeof proved === 'string' && earlier ? { ...earlier, statement: claimed.payload } : proved;
+  const signer =
+    typeof proved === 'string' && earlier
+      ? { person: earlier.person, how: earlier.how, statement: claimed.payload }
+      : proved;
   if (typeof signer === 'string') return refused(signer);
   try {
-    return signedOf(kind, signer.statement, { person: signer.person, how: signer.how, file: name });
+    const { statement, ...by } = signer;
+    return signedOf(kind, statement, { ...by, file: name });
   } catch (error) {
     if (error instanceof EngineError)
       return refused([error.message, ...error.problems.map(({ message }) => message)].join('; '));
@@ -225,7 +231,7 @@ interface SignerCheck {
   readonly isMain: boolean;
 }
 
-interface SignedBy extends Pick<AnySignedStatement, 'person' | 'how'> {
+interface SignedBy extends Signer, Pick<AnySignedStatement, 'how'> {
   /** The bytes that were signed. */
   readonly statement: Uint8Array;
 }
@@ -275,7 +281,7 @@ function importedBy(
   context: SignatureContext,
 ): SignedBy | string {
   const { kind, environment, predicate } = claimed;
-  const at = timeFor(kind, predicate, context.at);
+  const at = keyTimeFor({ kind, predicate }, context.at);
   const question = { use: 'import', environment, predicateType: predicateTypeOfKind(kind), at } as const;
   const verdict = verifyEnvelope(bytes, context.trust, question);
   if (!verdict.ok) return verdict.reason;
@@ -303,7 +309,7 @@ function byKey(
   context: SignatureContext,
 ): SignedBy | string {
   const { kind, environment, predicate } = claimed;
-  const at = timeFor(kind, predicate, context.at);
+  const at = keyTimeFor({ kind, predicate }, context.at);
   const question = { use, environment, predicateType: predicateTypeOfKind(kind), at };
   const verdict = verifyEnvelope(bytes, context.trust, question);
   if (!verdict.ok) return verdict.reason;
@@ -329,6 +335,7 @@ function byProof(
   if (!uses.includes(use)) return `a ${how} is not trusted for ${use}`;
   if (!environments.includes('*') && !environments.includes(claimed.environment))
     return `a ${how} is not trusted for environment ${name}`;
+  if (proof.signer !== undefined) return { ...proof.signer, how, statement: claimed.payload };
   const person = personOfIdentity(people, { issuer, subject });
   return person === undefined
     ? `login ${JSON.stringify(subject)} of ${JSON.stringify(issuer)} belongs to no person in the Project`
@@ -341,7 +348,7 @@ export const isSigned = (one: AnySignedStatement | RefusedFile): one is AnySigne
 function signedOf(
   kind: StatementKind,
   bytes: Uint8Array,
-  by: Pick<AnySignedStatement, 'person' | 'how' | 'file'>,
+  by: Signer & Pick<AnySignedStatement, 'how' | 'file'>,
 ): AnySignedStatement {
   const about = { ...by, id: statementId(bytes) };
   switch (kind) {
@@ -364,14 +371,4 @@ function signedOf(
     case 'release-lock':
       return { ...about, kind, statement: readStatementOf(kind, bytes) };
   }
-}
-
-/**
- * The time at which the key must be valid: now. For a revocation or a rejection it is the time in the statement, so that the statement
- * outlives its key. A signer could choose that time, so this holds only for statements that restrict.
- */
-function timeFor(kind: StatementKind, predicate: unknown, now: Date): Date {
-  const time = Date.parse(String(at(predicate, 'time')));
-  const outlivesKey = RETROACTIVE_KINDS.has(kind) && !liftsRejection({ kind, predicate });
-  return outlivesKey && Number.isFinite(time) ? new Date(Math.min(time, now.getTime())) : now;
 }

@@ -140,3 +140,13 @@ export function verifiedAt(
   const signedBy = Date.parse(String(at(claimed.predicate, 'time'))) + SIGNING_MS;
   return signedBy > now.getTime() ? new Date(signedBy) : now;
 }
+
+/**
+ * The time at which the key must be valid: now. For a revocation or a rejection it is the time in the statement, so that the statement
+ * outlives its key. A signer could choose that time, so this holds only for statements that restrict.
+ */
+export function keyTimeFor(claimed: Pick<UnverifiedStatement, 'kind' | 'predicate'>, now: Date): Date {
+  const time = Date.parse(String(at(claimed.predicate, 'time')));
+  const outlivesKey = RETROACTIVE_KINDS.has(claimed.kind) && !liftsRejection(claimed);
+  return outlivesKey && Number.isFinite(time) ? new Date(Math.min(time, now.getTime())) : now;
+}

@@ -98,7 +98,7 @@ export function credentialsDigest(
   { people = [], trust }: Pick<PeopleSettings, 'people' | 'trust'>,
   name: string,
 ): string {
-  const { keys = [], ssh = [], identities = [] } = people.find((one) => one.name === name) ?? {};
+  const { keys = [], ssh = [], identities = [], email } = people.find((one) => one.name === name) ?? {};
   const publicKeys = keys.map((key) =>
     at(
       trust?.keys?.find((one) => at(one, 'name') === key),
@@ -107,7 +107,12 @@ export function credentialsDigest(
   );
   // The entries for a key under `ssh` depend on the person's roles, so the key itself is taken.
   const others = publicKeys.filter((key) => !ssh.some((line) => line === key));
-  return digestOf([name, [...others, ...ssh.toSorted()], identities]);
+  return digestOf([
+    name,
+    [...others, ...ssh.toSorted()],
+    identities,
+    ...(email === undefined ? [] : [email.toLowerCase()]),
+  ]);
 }
 
 /** The people whose keys and logins a record binds: the counted approvers, and then the proved requester. Nobody without approvers. */

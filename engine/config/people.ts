@@ -13,8 +13,14 @@ export interface Person {
   readonly keys?: readonly string[];
   /** Public SSH keys, each as in a `.pub` file. */
   readonly ssh?: readonly string[];
+  /** The address that the login has verified. Case is ignored. */
+  readonly email?: string;
   /** Logins. Issuer and subject are compared exactly, and the issuer is an https URL. */
-  readonly identities?: readonly { readonly issuer: string; readonly subject: string }[];
+  readonly identities?: readonly {
+    readonly issuer: string;
+    readonly subject: string;
+    readonly username?: string;
+  }[];
 }
 
 /** How an approval was given in a forge (GitLab or GitHub). `run` is a run of a GitHub workflow. */
@@ -81,6 +87,16 @@ export interface WaiverRule {
   readonly longestDays?: Readonly<Partial<Record<Severity, number>>>;
 }
 
+/** How the groups of the provider become groups of the Project. */
+interface LoginGroups {
+  /** The claim that lists a person's groups. Default: `groups`. */
+  readonly claim?: string;
+  /** For each group of the provider, the groups of the Project. */
+  readonly map: Readonly<Record<string, readonly string[]>>;
+  /** What names a member who is not listed. Default: `email`. */
+  readonly names?: 'email' | 'subject';
+}
+
 /** Which logins count as signatures, for which uses and environments. */
 export interface LoginRule {
   /** The name of one of the Project's issuers. */
@@ -89,6 +105,9 @@ export interface LoginRule {
   readonly discovery?: string;
   /** The address on the signer's machine to which `--login browser` returns. */
   readonly redirectUri?: string;
+  /** The scopes to request besides `openid`. */
+  readonly scopes?: readonly string[];
+  readonly groups?: LoginGroups;
   /** What a login may sign: `approval`, `waiver`, `break-glass` or `lock`. */
   readonly uses: readonly string[];
   readonly environments: readonly string[];
@@ -99,7 +118,7 @@ export interface PeopleSettings {
   readonly people?: readonly Person[];
   readonly waivers?: WaiverRule;
   readonly login?: LoginRule;
-  readonly issuers?: readonly { readonly name: string; readonly jwks: object }[];
+  readonly issuers?: readonly { readonly name: string; readonly issuer: string; readonly jwks?: object }[];
   readonly forges?: readonly Forge[];
   readonly trust?: { readonly keys?: readonly JsonValue[] };
   readonly environments?: readonly {
@@ -125,6 +144,13 @@ export const personOfIdentity = (
 /** Whether a person is in this list of people and groups. */
 export const isAmong = ({ name, groups = [] }: Person, from: readonly string[]): boolean =>
   from.includes(name) || groups.some((group) => from.includes(group));
+
+/** The groups of the Project that the provider's groups fill. Their members need not be listed. */
+export const providerGroups = (login: LoginRule | undefined): readonly string[] =>
+  Object.values(login?.groups?.map ?? {}).flat();
+
+/** An address in lower case and without its `+tag`. Two addresses with one mailbox never count as two people. */
+export const mailboxOf = (address: string): string => address.toLowerCase().replace(/(?<=.)\+[^@]*@/, '@');
 
 /** Reserved roles, for approving a waiver, a break-glass or a lock. */
 const OWN_ROLES: ReadonlySet<string> = new Set(['waiver', 'review', 'lock']);
@@ -173,18 +199,43 @@ export function peopleFaults(stated: PeopleSettings): readonly SchemaFault[] {
     ...forgeFaults(stated),
     ...personFaults(stated, people),
     ...taken,
-    ...rules.flatMap((rule) => ruleFaults(rule, people)),
+    ...rules.flatMap((rule) => ruleFaults(rule, people, providerGroups(stated.login))),
   ];
 }
 
-/** The login needs an issuer whose keys are in a file. Signatures must verify years later, and an issuer publishes only its current keys. */
-function loginFaults({ login, issuers = [] }: PeopleSettings): readonly SchemaFault[] {
-  const issuer = issuers.find(({ name }) => name === login?.issuer);
-  if (login === undefined || (issuer !== undefined && 'file' in issuer.jwks)) return [];
+/** The login needs an issuer whose keys are in a file, or that the server vouches for. Signatures must verify years later. */
+function loginFaults(stated: PeopleSettings): readonly SchemaFault[] {
+  const { login, issuers = [] } = stated;
+  if (login === undefined) return [];
+  const issuer = issuers.find(({ name }) => name === login.issuer);
+  if (issuer !== undefined && (issuer.jwks === undefined || 'file' in issuer.jwks))
+    return memberFaults(stated, issuer.issuer);
   const name = JSON.stringify(login.issuer);
   const message =
-    issuer === undefined ? `issuer ${name} is not declared` : `the jwks of issuer ${name} must be a file`;
+    issuer === undefined
+      ? `issuer ${name} is not declared`
+      : `the jwks of issuer ${name} must be a file, or absent`;
   return [{ message, pointer: '/login/issuer' }];
+}
+
+/** With groups of the provider, the login must recognise every listed person. Otherwise they could sign again as an unlisted member. */
+function memberFaults({ login, people = [] }: PeopleSettings, issuer: string): readonly SchemaFault[] {
+  if (login?.groups === undefined) return [];
+  const isByAddress = login.groups.names !== 'subject';
+  const needed = `${isByAddress ? 'an email or ' : ''}an identity at ${JSON.stringify(issuer)}`;
+  const groups = providerGroups(login);
+  return people.flatMap(({ name, email, identities = [] }, index) => {
+    const pointer = `/people/${index}`;
+    if (groups.includes(name))
+      return [{ message: `group ${JSON.stringify(name)} has the same name as a person`, pointer }];
+    if ((isByAddress && email !== undefined) || identities.some((one) => one.issuer === issuer)) return [];
+    return [
+      {
+        message: `${JSON.stringify(name)} needs ${needed}, or could count again as a member of login.groups`,
+        pointer,
+      },
+    ];
+  });
 }
 
 /** Finds mistakes in the settings for imported approvals. */
@@ -254,7 +305,7 @@ function importFaults(
 function personFaults({ trust }: PeopleSettings, people: readonly Person[]): readonly SchemaFault[] {
   const known = new Map((trust?.keys ?? []).map((key) => [textField(key, 'name'), textField(key, 'person')]));
   const owners = new Map<string, string>();
-  return people.flatMap(({ name, keys = [], identities = [], groups = [] }, index) => {
+  return people.flatMap(({ name, keys = [], identities = [], groups = [], email }, index) => {
     const faults: SchemaFault[] = [];
     const report = (message: string, at: string): unknown =>
       faults.push({ message, pointer: `/people/${index}${at}` });
@@ -274,6 +325,7 @@ function personFaults({ trust }: PeopleSettings, people: readonly Person[]): rea
           `/keys/${at}`,
         );
     }
+    if (email !== undefined) claim(`the address ${JSON.stringify(mailboxOf(email))}`, '/email');
     for (const [at, { issuer, subject }] of identities.entries())
       claim(`the login ${JSON.stringify(subject)} of ${JSON.stringify(issuer)}`, `/identities/${at}`);
     // Rules name people and groups in one list, so a group and a person with the same name would be ambiguous.
@@ -287,8 +339,11 @@ function personFaults({ trust }: PeopleSettings, people: readonly Person[]): rea
 function ruleFaults(
   { from, count, pointer }: { readonly from: readonly string[]; count: number; pointer: string },
   people: readonly Person[],
+  open: readonly string[],
 ): readonly SchemaFault[] {
-  const nobody = from.findIndex((name) => !people.some((person) => isAmong(person, [name])));
+  const nobody = from.findIndex(
+    (name) => !open.includes(name) && !people.some((person) => isAmong(person, [name])),
+  );
   if (nobody >= 0)
     return [
       {
@@ -297,7 +352,8 @@ function ruleFaults(
       },
     ];
   const eligible = people.filter((person) => isAmong(person, from)).length;
-  return eligible >= count
+  // Only the provider knows how many members its groups have.
+  return eligible >= count || from.some((name) => open.includes(name))
     ? []
     : [{ message: `${count} people are required, but only ${eligible} can sign`, pointer }];
 }

@@ -63,8 +63,8 @@ export interface ProjectIssuer {
   readonly audience: string;
   /** The kind of issuer. It determines how claims about a job are read. */
   readonly kind: 'gitlab' | 'github' | 'generic';
-  /** The public keys: a file, or a URL that publishes them. With `private`, the host of the URL may have a private address. */
-  readonly jwks: { readonly file: string } | { readonly url: string; readonly private?: boolean };
+  /** The public keys: a file, or a URL that publishes them. With `private`, the host of the URL may have a private address. Absent: found by discovery. */
+  readonly jwks?: { readonly file: string } | { readonly url: string; readonly private?: boolean };
 }
 
 /** The ledger. It is stored in a folder, or in a database that several servers share. The key is always in the folder. */

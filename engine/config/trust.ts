@@ -26,5 +26,5 @@ export function trustDigest(
 
 /** Removes the path of a key file, because it depends on the current folder. The evidence in a record names the key that was used. */
 function withoutPath({ jwks, ...issuer }: ProjectIssuer): object {
-  return 'file' in jwks ? issuer : { ...issuer, jwks };
+  return jwks === undefined || 'file' in jwks ? issuer : { ...issuer, jwks };
 }

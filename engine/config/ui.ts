@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section `ui` of the Project: which people and CI jobs may see which environments in the web UI and its API.
-import { isAmong, type Person } from './people.ts';
+import { isAmong, type LoginRule, type Person, providerGroups } from './people.ts';
 import type { SchemaFault } from './schema.ts';
 import type { ProjectIssuer } from './sections.ts';
 
@@ -55,6 +55,7 @@ export const RESERVED_PREFIX = 'system:';
 interface UiSections {
   readonly ui?: UiSettings;
   readonly people?: readonly Person[];
+  readonly login?: LoginRule;
   readonly issuers?: readonly ProjectIssuer[];
   readonly environments?: readonly { readonly name: string }[];
 }
@@ -63,13 +64,14 @@ interface UiSections {
 export function uiFaults({
   ui = {},
   people = [],
+  login,
   issuers = [],
   environments = [],
 }: UiSections): readonly SchemaFault[] {
   const { administrators = [], viewers = [], jobs = [], clusterUser } = ui;
   const unknownPeople = (names: readonly string[], pointer: string): readonly SchemaFault[] =>
     names.flatMap((name, at) =>
-      people.some((person) => isAmong(person, [name]))
+      providerGroups(login).includes(name) || people.some((person) => isAmong(person, [name]))
         ? []
         : [fault(`${JSON.stringify(name)} is neither a person nor a group under people`, `${pointer}/${at}`)],
     );

@@ -51,7 +51,10 @@ export function recordedBinding(
   count: ApprovalCount | undefined,
   requester: ChangeOrigin['requester'],
 ): RecordedBinding {
-  const known = peopleOfCheck(count?.got, requester).map((name) => credentials[name] ?? '');
+  // A member of one of the provider's groups is not listed, and has only a name.
+  const known = peopleOfCheck(count?.got, requester).map(
+    (name) => (Object.hasOwn(credentials, name) && credentials[name]) || credentialsDigest({}, name),
+  );
   return {
     settingsDigest,
     policiesDigest: digestOfAll(policies),

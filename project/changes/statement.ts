@@ -58,5 +58,5 @@ export async function signerOf(
   // A rejection is an approver's "no" to a set. A server keeps it for ever, so its signer must have the approver role that it names.
   const { role, environment: name } = signed.statement.predicate;
   const rules = project.environments.find((one) => one.name === name) ?? {};
-  return roleFault({ person, role }, rules, project.people ?? []) ?? { person, how };
+  return roleFault({ ...signed, role }, rules, project.people ?? []) ?? { person, how };
 }

@@ -13,6 +13,7 @@ import {
   statementId,
 } from '../../engine/approvals/index.ts';
 import type { Project } from '../../engine/config/project.ts';
+import { loginIssuer, publishedKeyring } from './login.ts';
 import { provedFile, trustOf } from './standing.ts';
 
 export interface Draft<K extends StatementKind = StatementKind> {
@@ -23,7 +24,7 @@ export interface Draft<K extends StatementKind = StatementKind> {
   /** Only for a revocation. Maps the id of the revoked statement to the use (`uses` in `trust.keys`) that the revoking key must have. */
   readonly uses?: ReadonlyMap<string, KeyUse>;
   /** Refuses a signer whose statement would not count. @throws {UsageError} */
-  readonly checkSigner?: (signer: Pick<AnySignedStatement, 'person' | 'how'>) => void;
+  readonly checkSigner?: (signer: Pick<AnySignedStatement, 'person' | 'groups' | 'how'>) => void;
 }
 
 /** The bytes to sign. @throws {EngineError} RECORD_SHAPE | RECORD_TOO_LARGE */
@@ -45,7 +46,10 @@ export async function acceptSigned<K extends StatementKind>(
   { name, text }: { readonly name: string; readonly text: string },
   { project, now }: { readonly project: Project; readonly now: Date },
 ): Promise<AnySignedStatement> {
-  const file = await provedFile({ name, bytes: Buffer.from(text), isOwn: true }, project, now);
+  const issuer = loginIssuer(project);
+  // The server vouches for the provider's key later, when it gets the file.
+  const keyring = issuer && !issuer.jwks ? publishedKeyring(project, issuer) : undefined;
+  const file = await provedFile({ name, bytes: Buffer.from(text), isOwn: true }, project, now, keyring);
   const signed = readSigned(file, {
     trust: trustOf(project),
     people: project.people ?? [],

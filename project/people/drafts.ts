@@ -11,8 +11,8 @@ import {
   scopeDigest,
 } from '../../engine/approvals/index.ts';
 import type { ApprovedOutline } from '../../engine/approvals/outline.ts';
+import { isSignerAmong, type Signer } from '../../engine/approvals/signers.ts';
 import { settingsDigestOf } from '../../engine/config/binding.ts';
-import { isAmong } from '../../engine/config/people.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import type { Severity } from '../../engine/index.ts';
 import { UsageError } from '../usage.ts';
@@ -36,10 +36,10 @@ interface ApprovalExtras {
 
 /** Returns a check that the signer is among the people or groups of `from`. */
 function onlyFrom(from: readonly string[], what: string, { project, environment }: DraftContext) {
-  return ({ person: name }: Pick<AnySignedStatement, 'person'>): void => {
-    if (project.people?.some((person) => person.name === name && isAmong(person, from))) return;
+  return (signer: Signer): void => {
+    if (isSignerAmong(signer, project.people ?? [], from)) return;
     throw new UsageError(
-      `${name} may not ${what} for ${JSON.stringify(environment.name)}`,
+      `${signer.person} may not ${what} for ${JSON.stringify(environment.name)}`,
       from.length === 0 ? 'the Project allows nobody to do this' : `these may: ${from.join(', ')}`,
     );
   };

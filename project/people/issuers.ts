@@ -8,10 +8,10 @@ import {
   type TokenIssuer,
 } from '../../attest/tokens/index.ts';
 import type { Project, ProjectIssuer } from '../../engine/config/project.ts';
-import { storedKeyring } from './login.ts';
+import { publishedKeyring, storedKeyring } from './login.ts';
 
 /**
- * Returns each issuer with its public keys, from a file or a URL.
+ * Returns each issuer with its public keys, from a file, a URL or its OpenID configuration.
  * @throws {AttestError} TOKEN_KEYS @throws {EngineError} INPUT_UNREADABLE
  */
 export const issuersOf = ({
@@ -22,10 +22,13 @@ export const issuersOf = ({
     const { name, issuer, audience, kind } = stated;
     // A statement that was signed by login contains an id token. Its readers must not be able to use that token to pose as the signer.
     const refusesSignatures = name === login?.issuer;
-    return { name, issuer, audience, kind, keyring: keyringOf(stated), refusesSignatures };
+    const keyring = stated.jwks
+      ? keyringOf(stated.jwks)
+      : publishedKeyring({ issuers, ...(login && { login }) }, stated);
+    return { name, issuer, audience, kind, keyring, refusesSignatures };
   });
 
-function keyringOf({ jwks }: ProjectIssuer): Keyring {
+function keyringOf(jwks: NonNullable<ProjectIssuer['jwks']>): Keyring {
   if ('file' in jwks) return storedKeyring(jwks.file);
   const url = new URL(jwks.url);
   const privateHosts = jwks.private === true ? [url.hostname.replace(/^\[|\]$/g, '')] : [];

@@ -1,12 +1,135 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads and updates the files for signing by OIDC login: the client secret, and the identity provider's public keys. The command line and
-// the web UI both use them.
+// The Project's login, for the command line, the server and the web UI: the client secret, and the provider's public keys. The keys are
+// in a file of the Project, or else the server fetches them and vouches for the key of each signature.
 import { existsSync } from 'node:fs';
 import { AttestError } from '../../attest/error.ts';
-import { fixedKeyring, type Keyring, mergeJwks } from '../../attest/tokens/index.ts';
-import { withoutMark } from '../../base/json/strict.ts';
+import { discoverKeys, isLogin, loginEvidence, signVoucher, verifyLogin } from '../../attest/login/index.ts';
+import type { Signer } from '../../attest/sign/index.ts';
+import {
+  fetchedKeyring,
+  fixedKeyring,
+  KEYRING_TIMES,
+  type Keyring,
+  mergeJwks,
+} from '../../attest/tokens/index.ts';
+import type { Trust } from '../../attest/trust/index.ts';
+import { at } from '../../base/json/fields.ts';
+import { parseStrict, withoutMark } from '../../base/json/strict.ts';
+import { keyTimeFor, readUnverifiedStatement } from '../../engine/approvals/unverified.ts';
+import type { Project, ProjectIssuer } from '../../engine/config/project.ts';
 import { readSource } from '../files/read.ts';
 import { writeOutputFile } from '../files/whole.ts';
+import { trustOf } from './trust.ts';
+
+/** The issuer whose logins count. Its keys are in a file, or are not stated. */
+export function loginIssuer({
+  login,
+  issuers = [],
+}: Pick<Project, 'login' | 'issuers'>):
+  | (Omit<ProjectIssuer, 'jwks'> & { readonly jwks?: { readonly file: string } })
+  | undefined {
+  const found = issuers.find(({ name }) => name === login?.issuer);
+  if (found === undefined) return undefined;
+  const { jwks, ...issuer } = found;
+  if (jwks === undefined) return issuer;
+  return 'file' in jwks ? { ...issuer, jwks } : undefined;
+}
+
+/**
+ * Verifies a file that was signed by login. The provider's key comes from `keyring`, else from the Project's file, else from the voucher.
+ * @throws {AttestError} TOKEN_KEYS | TRUST_SHAPE
+ */
+export async function verifyLoginFile(
+  bytes: Uint8Array,
+  project: Project,
+  now: Date,
+  keyring?: Keyring,
+): ReturnType<typeof verifyLogin> {
+  const issuer = loginIssuer(project);
+  if (issuer === undefined) return { ok: false, reason: 'the Project trusts no login' };
+  const keys = keyring ?? (issuer.jwks ? storedKeyring(issuer.jwks.file) : vouchersOf(bytes, project, now));
+  return verifyLogin(bytes, { ...issuer, keyring: keys }, { statedAt, now });
+}
+
+const serverTrusts = new WeakMap<Project, Trust>();
+
+/** Only the server's own keys may vouch. With a pipeline's key for records, that pipeline could make up approvals. */
+function vouchersOf(bytes: Uint8Array, project: Project, now: Date) {
+  const keys =
+    project.trust?.keys?.filter((key) => project.webhookKeys?.some((name) => name === at(key, 'name'))) ?? [];
+  const trust = serverTrusts.get(project) ?? trustOf({ trust: { ...project.trust, keys } });
+  serverTrusts.set(project, trust);
+  const claimed = readUnverifiedStatement(bytes);
+  return { trust, environment: claimed?.environment ?? '', at: claimed ? keyTimeFor(claimed, now) : now };
+}
+
+/** The time that a statement gives for itself. An invalid date if it gives none or is not JSON. */
+function statedAt(payload: Uint8Array): Date {
+  const predicate: unknown = at(parseStrict(payload)?.value, 'predicate');
+  const time: unknown = at(predicate, 'time') ?? at(predicate, 'notBefore');
+  return new Date(typeof time === 'string' ? time : Number.NaN);
+}
+
+/** The server's Project, its record key and its time. */
+export interface VouchingOptions {
+  readonly project: Project;
+  readonly signer: Signer;
+  readonly now: Date;
+}
+
+/**
+ * Adds the server's voucher to a file that was signed by login, if the provider publishes the key of its token now. Every other file is
+ * returned unchanged, as are all files if the Project pins the provider's keys.
+ * @throws {AttestError} TOKEN_KEYS | TRUST_SHAPE | KMS_*, and LOGIN_REFUSED if the token does not sign this statement
+ */
+export async function vouchForLogin(
+  text: string,
+  { project, signer, now }: VouchingOptions,
+): Promise<string> {
+  const [bytes, issuer] = [Buffer.from(text), loginIssuer(project)];
+  if (issuer === undefined || issuer.jwks !== undefined || !isLogin(bytes)) return text;
+  if ((await verifyLoginFile(bytes, project, now)).ok) return text;
+  // A token is verified as of its own time, which must not decide how old the fetched keys may be.
+  const published = publishedKeyring(project, issuer);
+  const verdict = await verifyLoginFile(bytes, project, now, {
+    keyOf: (keyId) => published.keyOf(keyId, now),
+  });
+  const found = verdict.ok ? await published.keyOf(verdict.token.keyId, now) : undefined;
+  if (!verdict.ok || found === undefined)
+    throw new AttestError(
+      'LOGIN_REFUSED',
+      `the login does not count: ${verdict.ok ? 'its key is gone' : verdict.reason}`,
+      {
+        hint: 'nothing was stored: sign again',
+      },
+    );
+  const { payload, idToken, token } = verdict;
+  const voucher = await signVoucher(
+    { idToken, issuer: token.issuer, keyId: token.keyId, key: found.key },
+    signer,
+    now,
+  );
+  return loginEvidence(payload, idToken, voucher);
+}
+
+/** A token with a new key may come at any moment, and a person waits for it. Strangers can cause one fetch in this time. */
+const REFETCH_MS = 2_000;
+const publishedKeyrings = new WeakMap<object, Keyring>();
+
+/** The keys that an issuer of the Project publishes now, found through its OpenID configuration. They are cached as long as the Project. */
+export function publishedKeyring(
+  { login, issuers = [] }: Pick<Project, 'login' | 'issuers'>,
+  stated: ProjectIssuer,
+): Keyring {
+  const declared = issuers.find(({ name }) => name === stated.name) ?? stated;
+  const discovery = stated.name === login?.issuer ? login.discovery : undefined;
+  const settings = { issuer: stated.issuer, clientId: stated.audience, ...(discovery && { discovery }) };
+  const keyring =
+    publishedKeyrings.get(declared) ??
+    fetchedKeyring(() => discoverKeys(settings), { ...KEYRING_TIMES, intervalMs: REFETCH_MS });
+  publishedKeyrings.set(declared, keyring);
+  return keyring;
+}
 
 /** The variable that names the file with the client secret. */
 export const SECRET_FILE = 'COUNTERSIGN_LOGIN_SECRET_FILE';

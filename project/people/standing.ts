@@ -3,10 +3,9 @@
 // check. Loaded only if a Project lists people. The imports skip the index of attest/, which would load the ledger.
 
 import { join, resolve } from 'node:path';
-import { isLogin, verifyLogin } from '../../attest/login/index.ts';
-import { readTrust, type Trust } from '../../attest/trust/index.ts';
-import { at } from '../../base/json/fields.ts';
-import { parseStrict } from '../../base/json/strict.ts';
+import { isLogin } from '../../attest/login/index.ts';
+import type { Keyring } from '../../attest/tokens/index.ts';
+import { isRecord } from '../../base/json/fields.ts';
 import {
   type ChangeOrigin,
   type FileProof,
@@ -16,12 +15,23 @@ import {
   type StatementsInForce,
   verifiedAt,
 } from '../../engine/approvals/index.ts';
-import { type Forge, type Person, personOfIdentity, personOfKey } from '../../engine/config/people.ts';
-import type { Environment, Project, ProjectIssuer } from '../../engine/config/project.ts';
+import { isToldApart, jobUserOf, personOfJob } from '../../engine/config/job_users.ts';
+import {
+  type LoginFacts,
+  loginFacts,
+  mappedGroups,
+  personOfLogin,
+  unlistedName,
+} from '../../engine/config/logins.ts';
+import { type Person, personOfIdentity, personOfKey } from '../../engine/config/people.ts';
+import type { Environment, Project } from '../../engine/config/project.ts';
 import { fieldOf, type JsonObject, textField } from '../../engine/manifest/index.ts';
 import type { LoadedProject } from '../project.ts';
-import { storedKeyring } from './login.ts';
+import { loginIssuer, verifyLoginFile } from './login.ts';
 import { statementFiles } from './statements.ts';
+import { trustOf } from './trust.ts';
+
+export { loginIssuer, trustOf };
 
 /** Selects the signed statements to read for one environment. */
 export interface StandingRequest {
@@ -59,54 +69,53 @@ export async function gatherFor(request: StandingRequest): Promise<GatheredState
 
 /**
  * If a statement was signed by OIDC login instead of a key, verifies that login and attaches the result as `proof`, also if it failed.
- * @throws {AttestError} TOKEN_KEYS
+ * @param keyring the provider's keys, for a signer who checks their own file before a server has vouched for it
+ * @throws {AttestError} TOKEN_KEYS | TRUST_SHAPE
  */
-export async function provedFile(file: StatementFile, project: Project, now: Date): Promise<StatementFile> {
+export async function provedFile(
+  file: StatementFile,
+  project: Project,
+  now: Date,
+  keyring?: Keyring,
+): Promise<StatementFile> {
   if (!isLogin(file.bytes)) return file;
-  return { ...file, proof: await loginProof(file.bytes, project, now) };
+  return { ...file, proof: await loginProof(file.bytes, project, now, keyring) };
 }
 
-async function loginProof(bytes: Uint8Array, project: Project, now: Date): Promise<FileProof> {
-  const { login } = project;
-  const issuer = loginIssuer(project);
-  if (login === undefined || issuer === undefined)
-    return { ok: false, reason: 'the Project trusts no login' };
-  const { jwks, ...stated } = issuer;
-  const keyring = storedKeyring(jwks.file);
-  const verdict = await verifyLogin(bytes, { ...stated, keyring }, { statedAt, now });
+async function loginProof(
+  bytes: Uint8Array,
+  project: Project,
+  now: Date,
+  keyring?: Keyring,
+): Promise<FileProof> {
+  const { login, people = [] } = project;
+  if (login === undefined) return { ok: false, reason: 'the Project trusts no login' };
+  const verdict = await verifyLoginFile(bytes, project, now, keyring);
   if (!verdict.ok) return verdict;
-  const { uses, environments } = login;
-  return { ok: true, how: 'login', issuer: verdict.issuer, subject: verdict.subject, uses, environments };
-}
-
-/** The issuer whose logins count, with the file that stores its keys. */
-export function loginIssuer({
-  login,
-  issuers = [],
-}: Project): (Omit<ProjectIssuer, 'jwks'> & { readonly jwks: { readonly file: string } }) | undefined {
-  const found = issuers.find(({ name }) => name === login?.issuer);
-  return found !== undefined && 'file' in found.jwks ? { ...found, jwks: found.jwks } : undefined;
-}
-
-/** The time that a statement gives for itself. An invalid date if it gives none or is not JSON. */
-function statedAt(payload: Uint8Array): Date {
-  const predicate: unknown = at(parseStrict(payload)?.value, 'predicate');
-  const time: unknown = at(predicate, 'time') ?? at(predicate, 'notBefore');
-  return new Date(typeof time === 'string' ? time : Number.NaN);
+  const { issuer, subject } = verdict;
+  const facts = loginFacts(project, verdict.token);
+  const [person, groups] = [personOfLogin(project, facts), mappedGroups(login, facts)];
+  if (typeof person === 'string') return { ok: false, reason: person };
+  const isByIdentity = personOfIdentity(people, facts) !== undefined;
+  const signer = {
+    person: person.name,
+    ...(groups.length > 0 && { groups }),
+    ...(!isByIdentity && { account: subject }),
+  };
+  return {
+    ok: true,
+    how: 'login',
+    issuer,
+    subject,
+    uses: login.uses,
+    environments: login.environments,
+    signer,
+  };
 }
 
 /** The folder that the Project names for its statements. */
 export const statementsFolder = ({ project, directory }: LoadedProject): string | undefined =>
   project.statements === undefined ? undefined : join(directory, project.statements.directory);
-
-/** The keys and logs that a Project trusts. @throws {AttestError} TRUST_SHAPE */
-export const trustOf = ({ trust }: Project): Trust =>
-  readTrust({
-    apiVersion: 'countersign.dev/v1alpha1',
-    kind: 'Trust',
-    keys: trust?.keys ?? [],
-    logs: trust?.logs ?? [],
-  });
 
 /** Everything that may identify the person who requests a check. */
 export interface RequesterEvidence {
@@ -114,70 +123,77 @@ export interface RequesterEvidence {
   readonly keyId?: string;
   /** Claims of verified id tokens, in the format of `input.context.oidc`. */
   readonly tokens: readonly JsonObject[];
+  /** The person whose SSH key signed the request. */
+  readonly person?: Person | undefined;
+  /** The environment whose approvers an unlisted developer must differ from. Absent: every environment. */
+  readonly environment?: Pick<Environment, 'name'> | undefined;
   /** The names that the caller gives for the requester and the authors. Nothing proves them. */
   readonly requester?: string;
   readonly authors: readonly string[];
 }
 
+/** One identity in the evidence. It is proved if no approver can hide behind it. */
+interface Named {
+  readonly id: string;
+  readonly how: 'oidc' | 'key';
+  readonly isProved: boolean;
+}
+
 /**
- * Identifies the requester of a check: the person in an id token, or else the owner of the key that signs the record.
+ * Identifies the requester of a check: the person in an id token, or else the person who signed the request or the record.
  * Everybody else who is named counts as an author and therefore cannot approve. This includes unproved names, and keys and logins that
  * belong to no listed person, because they may be an approver's.
  */
-export function identifyRequester(
-  { project }: LoadedProject,
-  { keyId, tokens, requester, authors }: RequesterEvidence,
-): ChangeOrigin {
-  const people = project.people ?? [];
-  const logins = tokens.map((token) => loginOf(token, people, project.forges ?? []));
+export function identifyRequester({ project }: LoadedProject, evidence: RequesterEvidence): ChangeOrigin {
+  const { keyId, tokens, person, requester, authors, environment } = evidence;
   const key = trustOf(project).keys.find((one) => one.id === keyId)?.name;
-  const person = key === undefined ? undefined : personOfKey(people, key)?.name;
-  const signer = key === undefined ? [] : [{ id: person ?? key, isPerson: person !== undefined }];
-  // The first identity is the requester. It is `verified` only if it belongs to a person whom the Project lists.
-  const [proved, ...others] = [...logins, ...signer];
+  const owner = key === undefined ? undefined : personOfKey(project.people ?? [], key)?.name;
+  const environments = project.environments.filter(
+    ({ name }) => environment === undefined || name === environment.name,
+  );
+  const all: Named[] = tokens.map((token) => namedBy(token, project, environments));
+  // With a token, `person` only repeats what the token proves.
+  if (person !== undefined && !all.some(({ id }) => id === person.name))
+    all.push({ id: person.name, how: 'key', isProved: true });
+  if (key !== undefined) all.push({ id: owner ?? key, how: 'key', isProved: owner !== undefined });
+  const [first, ...others] = all;
   const named = requester === undefined ? [] : [requester];
-  if (proved !== undefined)
+  if (first !== undefined)
     return {
-      requester: {
-        id: proved.id,
-        how: logins.length > 0 ? 'oidc' : 'key',
-        trust: proved.isPerson ? 'verified' : 'asserted',
-      },
+      requester: { id: first.id, how: first.how, trust: first.isProved ? 'verified' : 'asserted' },
       authors: [...authors, ...others.map(({ id }) => id), ...named],
     };
   if (requester === undefined) return { authors };
   return { requester: { id: requester, how: 'flag', trust: 'asserted' }, authors };
 }
 
-/**
- * The person in an id token: its subject, or the user who started the job. Tokens of GitHub jobs come from a separate issuer but carry
- * GitHub's user numbers, so a person who is listed with a GitHub identity is recognised.
- */
-function loginOf(
-  token: JsonObject,
-  people: readonly Person[],
-  forges: readonly Forge[],
-): { readonly id: string; readonly isPerson: boolean } {
-  const [issuer, subject] = [textField(token, 'issuer') ?? '', textField(token, 'subject') ?? ''];
-  // `norm` holds the job's claims under the same names for GitLab and GitHub.
-  const user = textField(fieldOf(token, 'norm'), 'userId');
-  const names = [
-    { issuer, subject },
-    ...(user === undefined ? [] : [{ issuer, subject: user }]),
-    ...forges
-      .filter((forge) => user !== undefined && forge.kind === 'github' && isOfJobs(issuer, forge.issuer))
-      .map((forge) => ({ issuer: forge.issuer, subject: user ?? '' })),
-  ];
-  const person = names.map((name) => personOfIdentity(people, name)).find((one) => one !== undefined);
-  return { id: person?.name ?? `${issuer} ${user ?? subject}`, isPerson: person !== undefined };
+/** Names the holder of a token. Somebody who is not listed gets the name under which their login would approve. */
+function namedBy(token: JsonObject, project: Project, environments: readonly Environment[]): Named {
+  const person = personOfToken(project, token);
+  if (person !== undefined) return { id: person.name, how: 'oidc', isProved: true };
+  const user = jobUserOf(token);
+  const id = unlistedName(project.login, user ?? factsOf(project, token));
+  return { id, how: 'oidc', isProved: user !== undefined && isToldApart(project, environments, user) };
 }
 
-const ACTIONS = 'https://token.actions.githubusercontent.com';
+/**
+ * The person in a verified id token, in the format of `input.context.oidc`. For a login it is a listed person or a member of one of the
+ * provider's groups. For a job it is the listed person who started it.
+ */
+export function personOfToken(project: Project, token: JsonObject): Person | undefined {
+  const [user, facts] = [jobUserOf(token), factsOf(project, token)];
+  if (user !== undefined) return personOfIdentity(project.people ?? [], facts) ?? personOfJob(project, user);
+  const person = personOfLogin(project, facts);
+  return typeof person === 'string' ? undefined : person;
+}
 
-/** Whether this issuer signs the job tokens of that GitHub. An Enterprise Server signs its own. */
-function isOfJobs(issuer: string, github: string): boolean {
-  const host = URL.parse(github)?.host;
-  return issuer === ACTIONS ? host === 'github.com' : host !== undefined && URL.parse(issuer)?.host === host;
+/** Only the login's issuer is believed about addresses and groups. */
+function factsOf(project: Project, token: JsonObject): LoginFacts {
+  const [issuer, subject] = [textField(token, 'issuer') ?? '', textField(token, 'subject') ?? ''];
+  const claims: unknown = fieldOf(token, 'claims');
+  return issuer === loginIssuer(project)?.issuer && isRecord(claims)
+    ? loginFacts(project, { issuer, subject, claims })
+    : { issuer, subject };
 }
 
 /** The statements for a check that writes no record. Break-glass statements are removed, because nobody would see their use. */

@@ -51,7 +51,7 @@ function namedFiles(found: LoadedProject, reader: YamlReader): readonly string[]
     ...(folder === undefined ? [] : statementFiles(folder, true).map(({ name }) => name)),
     ...[join(found.directory, 'countersign.lock')].filter((path) => existsSync(path)),
     ...registries.flatMap(({ certificates }) => certificates ?? []),
-    ...issuers.flatMap(({ jwks }) => ('file' in jwks ? jwks.file : [])),
+    ...issuers.flatMap(({ jwks }) => (jwks && 'file' in jwks ? jwks.file : [])),
     ...environments.flatMap(({ attestations }) =>
       [attestations?.trustedRoot ?? [], attestations?.tuf?.root ?? []].flat(),
     ),

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the person who started a job in GitLab or GitHub, and decides whether an unlisted developer is provably none of the approvers.
+import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
+import { addressOf, namesByAddress, personOfAddress, resemblesListed } from './logins.ts';
+import { isAmong, type Person, personOfIdentity, providerGroups } from './people.ts';
+import type { Environment, Project } from './project.ts';
+
+/** The account that started a job. `subject` is its number, and `email` its address, which only GitLab states. */
+export interface JobUser {
+  readonly issuer: string;
+  readonly subject: string;
+  readonly email?: string;
+  readonly isGitHub: boolean;
+  /** Whether the account is a bot or a service account, behind which any person may stand. */
+  readonly isMachine: boolean;
+}
+
+const MACHINE = /\[bot\]$|^(?:project|group)_\d+_bot|^service_account_/;
+
+/** The user in a verified token, in the format of `input.context.oidc`. Undefined if it is not the token of a job. */
+export function jobUserOf(token: JsonObject): JobUser | undefined {
+  // `norm` holds the job's claims under the same names for GitLab and GitHub.
+  const norm = fieldOf(token, 'norm');
+  const subject = textField(norm, 'userId');
+  if (subject === undefined) return undefined;
+  const isGitHub = textField(token, 'provider') === 'github';
+  const email = isGitHub ? undefined : addressOf(textField(fieldOf(token, 'claims'), 'user_email'));
+  const isMachine = MACHINE.test(textField(norm, 'user') ?? '');
+  return { issuer: textField(token, 'issuer') ?? '', subject, isGitHub, isMachine, ...(email && { email }) };
+}
+
+/** The issuers under which identities state this user's number. GitHub's jobs have an issuer of their own, but carry GitHub's numbers. */
+function accountIssuers({ forges = [] }: Project, { issuer, isGitHub }: JobUser): readonly string[] {
+  const host = URL.parse(issuer)
+    ?.host.replace(/^token\.actions\.githubusercontent\.com$/, 'github.com')
+    .replace(/^token\.actions\.(?=[^.]+\.ghe\.com$)/, '');
+  const declared = forges.filter(
+    (forge) => forge.kind === 'github' && URL.parse(forge.issuer)?.host === host,
+  );
+  return [issuer, ...(isGitHub ? [`https://${host}`] : []), ...declared.map((forge) => forge.issuer)];
+}
+
+/** The listed person who has this account, or else its address. */
+export function personOfJob(project: Project, user: JobUser): Person | undefined {
+  const { people = [] } = project;
+  const owners = accountIssuers(project, user).map((issuer) =>
+    personOfIdentity(people, { issuer, subject: user.subject }),
+  );
+  return owners.find((one) => one !== undefined) ?? personOfAddress(people, user.email);
+}
+
+/**
+ * Whether the token of an unlisted user's job tells that user apart from everybody who may approve in these environments. A member of the
+ * provider's groups is told apart if the job gives the user the same name as their login does.
+ */
+export function isToldApart(project: Project, environments: readonly Environment[], user: JobUser): boolean {
+  const { people = [], login, issuers = [] } = project;
+  const from = environments.flatMap(({ approvals = [] }) => approvals.flatMap((rule) => rule.from));
+  if (
+    from.length === 0 ||
+    user.isMachine ||
+    (user.email !== undefined && resemblesListed(project, user.email))
+  )
+    return false;
+  const isOpen = providerGroups(login).some((group) => from.includes(group));
+  const hasSameName = namesByAddress(login)
+    ? user.email !== undefined
+    : issuers.some(({ name, issuer }) => name === login?.issuer && issuer === user.issuer);
+  const accounts = accountIssuers(project, user);
+  const isKnown = ({ identities = [], email }: Person): boolean =>
+    identities.some(({ issuer }) => accounts.includes(issuer)) ||
+    (email !== undefined && user.email !== undefined);
+  // Any listed person may be in a group of the provider.
+  return (!isOpen || hasSameName) && people.filter((one) => isOpen || isAmong(one, from)).every(isKnown);
+}
