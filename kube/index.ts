@@ -4,6 +4,7 @@
 // - api.ts reads and writes for a running server. request.ts sends one HTTP request, and shared_reads.ts merges equal ones.
 // - watch.ts follows the objects of a resource, pages.ts lists them, and resources.ts discovers resources.
 // - namespaces.ts reads the labels and lists that assign namespaces to environments.
+// - forward.ts connects to a pod of a Service, over websocket.ts.
 // - own_roles.ts recognises the roles of Kubernetes itself (default_roles.ts), and lease.ts elects one replica.
 export { type Cluster, openCluster } from './access.ts';
 export { type ApiRequest, type ClusterApi, openClusterApi } from './api.ts';

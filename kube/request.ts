@@ -38,7 +38,7 @@ export async function send(
   }
 }
 
-const unreachable = (url: URL, why: string, cause?: unknown): ClusterError =>
+export const unreachable = (url: URL, why: string, cause?: unknown): ClusterError =>
   new ClusterError(
     'CLUSTER_UNAVAILABLE',
     `the API server ${JSON.stringify(url.host)} does not answer: ${why}`,
@@ -46,7 +46,7 @@ const unreachable = (url: URL, why: string, cause?: unknown): ClusterError =>
   );
 
 /** Explains a failed connection by its error code. For a proxy only the HTTP status is shown, because its address may hold a password. */
-function reasonOf(cause: unknown): string {
+export function reasonOf(cause: unknown): string {
   const status = /^Bad response: (\d{3})$/.exec(String(errorField(cause, 'message')))?.[1];
   if (status !== undefined) return `the proxy answered HTTP ${status}`;
   return String(errorField(cause, 'code') ?? 'no connection');

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The HTTP client for registries and other outside services. Unlike `fetch`, it uses the configured proxy, limits the size and time of each
 // response, and can refuse private addresses.
-import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp } from 'node:http';
+import {
+  type Agent,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  request as requestHttp,
+} from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import { errorField } from '../../base/error.ts';
@@ -19,6 +24,8 @@ export interface HttpRequest {
   readonly maxBytes: number;
   /** The time limit for the whole request. */
   readonly timeoutMs: number;
+  /** Keeps connections alive. It must use the proxy that applies, and its TLS settings replace all others. */
+  readonly agent?: Agent;
 }
 
 /** A complete response. */
@@ -85,7 +92,7 @@ export function exchange(
         ...lengthOf(request),
         ...request.headers,
       },
-      agent: proxy === undefined ? false : agentFor(url, timeoutMs + 1),
+      agent: request.agent ?? (proxy === undefined ? false : agentFor(url, timeoutMs + 1)),
       // Set explicitly, because job images may set NODE_TLS_REJECT_UNAUTHORIZED=0, which would trust anybody on the network path.
       rejectUnauthorized: true,
       ...(proxy === undefined ? connection : { ca: connection.ca }),

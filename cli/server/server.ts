@@ -26,3 +26,6 @@ export interface Server {
   call(request: ServerRequest): Promise<Uint8Array>;
   close(): Promise<void>;
 }
+
+/** The requests to a server, whether the Project or `--server` names it. `host` is its name in messages. */
+export type ServerCalls = Pick<Server, 'call' | 'close'> & { readonly host: string };

@@ -6,10 +6,9 @@ import type { History } from '../../reports/summary/history.ts';
 import { isHistory, isSummary } from '../../reports/summary/shape.ts';
 import type { OverviewWithOrganisation } from '../../reports/summary/summary.ts';
 import type { Args } from '../args.ts';
-import { callServer, caOf } from '../check/server/client.ts';
 import { UsageError } from '../exit.ts';
-import { readToken } from '../inputs/tokens.ts';
 import type { Io } from '../io.ts';
+import { namedServer } from '../server/named.ts';
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 const TIMEOUT_MS = 30_000;
@@ -37,10 +36,10 @@ async function fetchReport<T>(
       '--server needs the id token of a job',
       'add --id-token ENV|FILE, or leave out --server to read the ledger itself',
     );
-  const body = await callServer(
-    { url, ...caOf(args), token: readToken(name, io), timeoutMs: TIMEOUT_MS },
-    what,
-  );
+  const server = namedServer(args, io, new URL(url.href.replace(/\/v1\/reports\/.*/, '')));
+  const body = await server
+    .call({ path: `/v1/reports/${what}${url.search}`, resultName: what, timeoutMs: TIMEOUT_MS })
+    .finally(server.close);
   const report = parseStrict(body)?.value;
   if (isValid(report)) return report;
   throw new AttestError('SERVER_ANSWER', `the answer of ${JSON.stringify(url.host)} is not a ${what}`, {

@@ -18,11 +18,11 @@ import { trustOf } from '../../project/people/standing.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
 import type { Args } from '../args.ts';
-import { postCheck, serverOf, warningsIn } from '../check/server/client.ts';
 import { UsageError } from '../exit.ts';
-import { readToken } from '../inputs/tokens.ts';
 import type { Io } from '../io.ts';
 import { ledgerFromFlags } from '../ledger/locate.ts';
+import { warningsIn } from '../server/connection.ts';
+import { namedServer } from '../server/named.ts';
 import type { FollowedChange } from './change.ts';
 import type { ProgressSource } from './follow.ts';
 
@@ -64,8 +64,7 @@ export async function ledgerSource(args: Args, filter: StatementFilter, io: Io):
 
 /** Returns a source whose `look` asks the server's `/v1/applied` for the statements. @throws {UsageError} @throws {AttestError} TRUST_* */
 export function serverSource(args: Args, filter: StatementFilter, io: Io): ProgressSource {
-  const server = serverOf(args);
-  const url = new URL('applied', server.url);
+  const server = namedServer(args, io);
   const trust = statedTrust(args, filter.found);
   if (trust === undefined)
     throw new UsageError(
@@ -81,18 +80,17 @@ export function serverSource(args: Args, filter: StatementFilter, io: Io): Progr
     time,
     drift: true,
   };
-  const name = args.text('id-token');
+  const path = `/v1/applied?${new URLSearchParams({ environment })}`;
   const warned = new Set<string>();
   const look = async (): Promise<Progress> => {
-    // A file is read each time, so that a job can renew a token that expires.
-    const token = name === undefined ? {} : { token: readToken(name, io) };
-    const bytes = await postCheck(request, { ...server, url, environment, timeoutMs: ANSWER_MS, ...token });
+    const body = Buffer.from(JSON.stringify(request));
+    const bytes = await server.call({ path, body, resultName: 'decision', timeoutMs: ANSWER_MS });
     const response: unknown = parseStrict(bytes)?.value;
     const records = at(response, 'records');
     if (at(response, 'kind') !== 'AppliedAnswer' || !Array.isArray(records))
       throw new AttestError(
         'SERVER_ANSWER',
-        `the answer of ${JSON.stringify(url.host)} is not an AppliedAnswer`,
+        `the answer of ${JSON.stringify(server.host)} is not an AppliedAnswer`,
         {
           hint: 'check that --server names a Countersign server',
         },
@@ -107,7 +105,7 @@ export function serverSource(args: Args, filter: StatementFilter, io: Io): Progr
     const cluster = { ...(uid === undefined ? {} : { uid }), ...filter.cluster };
     return progressOf(records, trust, { ...filter, cluster }, io);
   };
-  return { name: 'server', look, close: () => undefined };
+  return { name: 'server', look, close: server.close };
 }
 
 /** The keys and logs of `--trust`, or else the Project's if it names a log; otherwise undefined. */

@@ -6,5 +6,6 @@
 // - namespaces.ts and names.ts find the environment of a namespace.
 // - accepted.ts reads the file of accepted findings, trust.ts computes the trust digest, and oidc.ts shows id tokens to rules.
 // - binding.ts says which settings affect an environment, and computes the digest that approvals and records bind.
+// - readers.ts says who may read an environment through a server.
 // - out_of_date.ts has the words for a server with an older Project.
 export {};

@@ -23,12 +23,12 @@ export interface Authenticator {
   end(session: BrowserSession): void;
 }
 
-export type AuthenticatorSources = Pick<Sources, 'found' | 'host' | 'updates'>;
+export type AuthenticatorSources = Pick<Sources, 'found' | 'host' | 'updates' | 'server'>;
 
 /** Expiry has no event, so open streams are also checked by the clock. */
 const CHECK_MS = 10_000;
 
-/** Whether a request carries the token of a CI job. Routes under `/ui` ignore the header, because a proxy may add its own. */
+/** Whether a request carries an id token or an SSH signature. Routes under `/ui` ignore the header, because a proxy may add its own. */
 export const hasToken = ({ url = '', headers }: IncomingMessage): boolean =>
   url.startsWith('/v1/') && headers.authorization !== undefined;
 
@@ -60,7 +60,7 @@ export function openAuthenticator(
     return isValid ? session : undefined;
   };
   const visitor: Authenticator['visitorOf'] = async (request) => {
-    if (hasToken(request)) return jobOf(request.headers.authorization ?? '');
+    if (hasToken(request)) return jobOf(request);
     const session = sessionOf(request);
     const found = session && visitorOf(session, project());
     if (found !== undefined) return found;

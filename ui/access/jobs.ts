@@ -1,53 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
-// Authenticates CI jobs on the `/v1` API, by their OpenID Connect id tokens. The Project's `ui.jobs` gives a job its scope, the
-// environments that it may read. A token may be used many times here, so that a job can poll.
-import type { TokenIssuer, VerifiedToken } from '../../attest/tokens/index.ts';
-import { fitsAny } from '../../engine/config/names.ts';
+// Authenticates commands and CI jobs on the `/v1` API, by an id token or an SSH signature. The Project gives each caller its scope, the
+// environments that it may read. A credential may be used many times here, so that a job can poll.
+import type { IncomingMessage } from 'node:http';
+import type { TokenIssuer, TokenUses } from '../../attest/tokens/index.ts';
 import type { Project } from '../../engine/config/project.ts';
-import type { JobRule } from '../../engine/config/ui.ts';
+import { jobRulesOf, mayRead } from '../../engine/config/readers.ts';
 import { issuersOf } from '../../project/people/issuers.ts';
-import { verifyBearerToken } from '../../webhook/api/check/caller.ts';
+import { type IdentifiedCaller, identify, isLoginToken } from '../../webhook/api/identity.ts';
 import { WebhookError } from '../../webhook/error.ts';
 import { type Route, type Sources, UiError, type Visitor } from '../site/index.ts';
-import { scopeOfRules } from './roles.ts';
+import { rolesOf, scopeOfRules } from './roles.ts';
 
-/** Returns the function that verifies an Authorization header. It rejects with {UiError} UI_LOGIN; {AttestError} TOKEN_KEYS */
+/** This API only reads, so it accepts no signature of a request that changes something. */
+const NO_USES: TokenUses = { use: async () => 'again' };
+
+/** Returns the function that verifies the header Authorization. It rejects with {UiError} UI_LOGIN; {AttestError} TOKEN_KEYS */
 export function openJobAuthentication({
   found,
   host,
-}: Pick<Sources, 'found' | 'host'>): (authorization: string) => Promise<Visitor> {
+  server,
+}: Pick<Sources, 'found' | 'host' | 'server'>): (request: IncomingMessage) => Promise<Visitor> {
   // An issuer caches the keys that it has fetched, so it must live as long as its Project.
   const opened = new WeakMap<Project, readonly TokenIssuer[]>();
-  return async (authorization) => {
+  return async (request) => {
     const project = found()?.project;
-    if (project === undefined)
+    const [serverKey] = (await server?.recordKeys()) ?? [];
+    if (project === undefined || serverKey === undefined)
       throw refused('the server has no Project, so it trusts no issuer of id tokens');
     const issuers = opened.get(project) ?? issuersOf(project);
     opened.set(project, issuers);
     try {
-      return visitorOf(await verifyBearerToken(authorization, issuers, host.now()), project);
+      const caller = await identify(request, { project, issuers, serverKey, uses: NO_USES, now: host.now() });
+      caller.checkBody(new Uint8Array());
+      return visitorOf(caller, project);
     } catch (error) {
-      throw error instanceof WebhookError ? new UiError('UI_LOGIN', error.message, HINT) : error;
+      if (!(error instanceof WebhookError)) throw error;
+      const isSigned = request.headers.authorization?.startsWith('SSHSIG ');
+      throw new UiError('UI_LOGIN', error.message, (isSigned && error.hint) || HINT);
     }
   };
 }
 
-function visitorOf(token: VerifiedToken, { login, ui }: Project): Visitor {
-  const { issuer, subject } = token;
-  // Only the token of a person's login has a nonce. People must use a session, so that their roles apply.
-  if (token.name === login?.issuer && token.claims['nonce'] !== undefined)
-    throw refused('the token comes from the login of a person, not from a job');
-  const scope = scopeOfRules((ui?.jobs ?? []).filter((rule) => fits(rule, token)));
-  const job = { issuer, subject };
-  return { how: 'job', name: subject, job, scope, approves: [], isAdministrator: false, formToken: '' };
+function visitorOf(caller: IdentifiedCaller, project: Project): Visitor {
+  const { person, token, oidc } = caller;
+  const nothing = { how: 'job', scope: [], approves: [], isAdministrator: false, formToken: '' } as const;
+  if (person !== undefined && (token === undefined || isLoginToken(project, token)))
+    return { ...nothing, name: person.name, person: person.name, ...rolesOf(project, person) };
+  const { issuer = '', subject = '' } = token ?? {};
+  const environments = project.environments
+    .filter((one) => mayRead(project, one, caller))
+    .map(({ name }) => name);
+  const scope = scopeOfRules([...oidc.flatMap((one) => jobRulesOf(project, one)), { environments }]);
+  return { ...nothing, name: subject, job: { issuer, subject }, scope };
 }
-
-const fits = (
-  { issuer, projects = [], subjects = [] }: JobRule,
-  { name, subject, facts }: VerifiedToken,
-): boolean =>
-  issuer === name &&
-  (subjects.includes(subject) || (facts?.project !== undefined && fitsAny(projects, facts.project)));
 
 /**
  * Whether a job may call a route. A job without environments may only poll a decision, and that route checks the owner with `mayRead`.

@@ -4,20 +4,25 @@
 import { at, type Fields, textAt, textsAt } from '../../base/json/fields.ts';
 import { isAmong, type Person } from '../../engine/config/people.ts';
 import type { Project } from '../../engine/config/project.ts';
+import { mayRead } from '../../engine/config/readers.ts';
 import { type ClusterUserRule, RESERVED_PREFIX } from '../../engine/config/ui.ts';
 import type { Scope, Visitor } from '../site/index.ts';
 
 export type Roles = Pick<Visitor, 'scope' | 'approves' | 'isAdministrator'>;
 
 /** `scope` is the environments that a person may see, and `approves` those in which they may sign. Undefined if they have no role. */
-export function rolesOf({ ui = {}, environments, waivers }: Project, person: Person): Roles | undefined {
+export function rolesOf(project: Project, person: Person): Roles | undefined {
+  const { ui = {}, environments, waivers } = project;
   const isAdministrator = isAmong(person, ui.administrators ?? []);
   const waives = isAmong(person, waivers?.from ?? []);
   const approves = environments
     .filter(({ approvals = [] }) => waives || approvals.some(({ from }) => isAmong(person, from)))
     .map(({ name }) => name);
   const views = (ui.viewers ?? []).filter(({ from }) => isAmong(person, from));
-  const scope = isAdministrator ? 'all' : scopeOfRules([...views, { environments: approves }]);
+  const reads = environments.filter((one) => mayRead(project, one, { person, oidc: [] }));
+  const scope = isAdministrator
+    ? 'all'
+    : scopeOfRules([...views, { environments: reads.map(({ name }) => name) }]);
   return scope !== 'all' && scope.length === 0 ? undefined : { scope, approves, isAdministrator };
 }
 

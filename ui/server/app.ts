@@ -133,11 +133,17 @@ const stepOf =
     const visitor = await access.visitorOf(request);
     exchange.visitor = visitor;
     if (visitor.how === 'job' && !isOpenToJob(visitor, route))
-      throw new UiError(
-        'UI_FORBIDDEN',
-        'this job may read only its own decisions, at /v1/decisions/ID',
-        'to let it read whole environments, list it under ui.jobs in the Project of the server',
-      );
+      throw visitor.person !== undefined
+        ? new UiError(
+            'UI_FORBIDDEN',
+            'you have no role that allows this request',
+            'countersign protect names approvers and deployers, and ui.viewers in the Project names readers',
+          )
+        : new UiError(
+            'UI_FORBIDDEN',
+            'this job may read only its own decisions, at /v1/decisions/ID',
+            'to let it read whole environments, list it under ui.jobs in the Project of the server',
+          );
     const form = route.method === 'POST' ? await readForm(request) : new URLSearchParams();
     if (route.method === 'POST') checkFormToken(form, visitor.formToken);
     const params = Object.fromEntries(

@@ -59,6 +59,8 @@ export type CallResponse<Value> = { readonly value: Value } | { readonly error: 
 export type ToSite =
   | { readonly subject: 'project'; readonly found: LoadedProject | undefined }
   | { readonly subject: 'certificate'; readonly tls: TlsIdentity }
+  /** A request that has arrived at the webhook's address, as HTTP. */
+  | { readonly subject: 'request'; readonly channel: MessagePort }
   | { readonly subject: 'statements' | 'close' };
 
 /** The thread accepts connections. */

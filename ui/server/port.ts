@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createSecureContext } from 'node:tls';
+import type { MessagePort } from 'node:worker_threads';
 import { whyOf } from '../../base/error.ts';
 import { WebhookError } from '../../webhook/error.ts';
 import { DEFAULT_LIMITS } from '../../webhook/http/limits.ts';
@@ -13,6 +14,7 @@ import {
   replaceCertificate,
   type TlsIdentity,
 } from '../../webhook/server/connections/https.ts';
+import { streamOver } from '../../webhook/server/connections/relay.ts';
 import type { Exposure } from './exposure.ts';
 
 /** The web UI shares the file descriptors of the process with the webhook, so it gets far fewer connections. */
@@ -25,6 +27,8 @@ export interface Port {
   /** The certificate in use (PEM). Undefined without TLS. */
   certificate(): string | undefined;
   useCertificate(tls: TlsIdentity): void;
+  /** Serves a request that the webhook forwards, like a connection that is already decrypted. */
+  accept(channel: MessagePort): void;
   close(): void;
 }
 
@@ -64,6 +68,11 @@ export async function openPort(
     number,
     certificate: () => current?.cert,
     useCertificate,
+    accept(channel) {
+      const stream = streamOver(channel);
+      channel.once('close', () => stream.destroy());
+      server.emit(secure === undefined ? 'connection' : 'secureConnection', stream);
+    },
     close() {
       clearInterval(reloading);
       server.close();

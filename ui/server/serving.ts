@@ -20,7 +20,7 @@ import { openSender } from './reply.ts';
 import { warmUpOverview } from './warming.ts';
 
 export interface RunningSite extends ListeningAddress {
-  /** Applies a message from the main thread: a new certificate, a new Project or new statements. */
+  /** Applies a message from the main thread: a new certificate, a new Project, new statements or a forwarded request. */
   follow(message: ToSite): void;
   close(): Promise<void>;
 }
@@ -95,6 +95,7 @@ export async function startServing(
     port: port.number,
     oneTimeAddress: app.oneTimeAddress,
     follow(message) {
+      if (message.subject === 'request') port.accept(message.channel);
       if (message.subject === 'certificate') port.useCertificate(message.tls);
       if (message.subject === 'project') found = message.found;
       if (message.subject === 'project' || message.subject === 'statements')

@@ -2,6 +2,7 @@
 // Starts the web UI from the main thread of `countersign serve`. It serves the calls of the web UI's thread, and forwards new certificates,
 // Projects and statements to it.
 import { createHash, randomBytes } from 'node:crypto';
+import { MessageChannel } from 'node:worker_threads';
 import { MIB } from '../../base/units.ts';
 import type { Host } from '../../project/host.ts';
 import { failureEvent, type Log } from '../../webhook/observability/log.ts';
@@ -96,6 +97,11 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
     }
   };
   inside.follow(tell);
+  inside.forwardTo(() => {
+    const { port1, port2: channel } = new MessageChannel();
+    thread.tell({ subject: 'request', channel });
+    return port1;
+  });
   for (const subject of missed) tell(subject);
   const { url } = siteAddressOf(exposure, thread.port);
   // Makes the webhook's denials link to their decision's page. A loopback link is left out if the webhook serves other machines.

@@ -100,7 +100,12 @@ export async function startThread(options: SiteThreadOptions): Promise<SiteThrea
   void first.ended.then(again);
   return {
     ...first.listening,
-    tell: (message) => worker?.postMessage(message),
+    tell: (message) => {
+      const channels = 'channel' in message ? [message.channel] : [];
+      // While the thread restarts, a caller gets a closed connection at once.
+      if (worker === undefined) channels[0]?.close();
+      worker?.postMessage(message, channels);
+    },
     async close() {
       isClosed = true;
       clearTimeout(timer);

@@ -6,11 +6,11 @@ import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 export type Scope = 'all' | readonly string[];
 
 export interface Visitor {
-  /** `login`: by the provider. `local`: by the one-time address, which only views. `job`: by an id token, only for `/v1`. */
+  /** `login`: by the provider. `local`: by the one-time address, which only views. `job`: by an id token or an SSH signature, only for `/v1`. */
   readonly how: 'login' | 'local' | 'job';
   /** The name to show: a person of the Project, or the subject of a job. */
   readonly name: string;
-  /** The name among the Project's people. Only a login has one. */
+  /** The name among the Project's people. A job has none. */
   readonly person?: string;
   readonly scope: Scope;
   /** The environments in which a rule of the Project lets this person sign something. Empty without a login. */

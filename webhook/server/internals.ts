@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interface through which the web UI reads the state of the running webhook server and adds records to its ledger. Nothing here changes
 // a decision.
+import type { MessagePort } from 'node:worker_threads';
 import type { SigstoreBundle } from '../../attest/index.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
@@ -29,6 +30,8 @@ export interface ServerInternals {
   reread(): Promise<void>;
   /** Calls the listener after each change. A server has one listener, which must not throw. */
   follow(listener: (subject: ServerChange) => void): void;
+  /** Makes the API of the web UI reachable at the webhook's address. Each request is sent as HTTP through a new channel. */
+  forwardTo(openChannel: () => MessagePort): void;
   /** Makes each denial end with the URL of its decision in the web UI. */
   linkTo(pageOf: (decision: string) => string): void;
 }

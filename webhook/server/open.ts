@@ -2,6 +2,7 @@
 // Starts a whole webhook server, for `serve` and the library. It opens the parts in this order: evaluation threads, policies, signing key
 // and ledger, delivery check, certificate, port, and the background tasks. It also collects the steps that close them again.
 
+import type { MessagePort } from 'node:worker_threads';
 import { openInputWriter } from '../../attest/inputs/index.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
 import type { LoadedProject } from '../../project/project.ts';
@@ -74,6 +75,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   /** The latest state, for the web UI. */
   const latest: { found?: LoadedProject | undefined; tls?: TlsIdentity; pageOf?: (id: string) => string } =
     {};
+  let openUiChannel: (() => MessagePort) | undefined;
   let notify: (subject: ServerChange) => void = () => undefined;
   // Called after each load. `parts` are the compiled policies, and `protection.found` is the loaded Project.
   const onUse = (parts: PackedEvaluator, protection: ProtectionSettings | undefined): void => {
@@ -99,9 +101,10 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   };
   const load = (): Promise<ServingPolicies> => openPolicies(settings.refreshMs, state, loading, reports);
   const policies = await (settings.loading ?? ((work) => work()))(load);
-  const { recording, publicKey } = await registration.withKeys(async (key) => ({
+  const { recording, publicKey, signer } = await registration.withKeys(async (key) => ({
     recording: await openRecording(ledger, { ...key, now, log }),
     publicKey: key.signer.publicKeyDer,
+    signer: key.signer,
   }));
   // `recording` signs records and appends them to the ledger. `coverage` records the periods in which changes could pass unchecked, and
   // queues the records that are stored after their response.
@@ -166,9 +169,12 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
       recording,
       keeper,
       heldSets: deliveries.heldSets,
+      serverKey: publicKey,
       published: deliveries.published,
     }),
     applied: { place: ledger, api: connection?.api },
+    signer,
+    ui: () => openUiChannel,
     readers,
     isWarm: warming.isWarm,
     growth: recording.growth,
@@ -219,6 +225,9 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     reread: () => catchUp().catch((error: unknown) => log(failureEvent(error, { about: 'statements' }))),
     follow: (listener) => {
       notify = listener;
+    },
+    forwardTo: (openChannel) => {
+      openUiChannel = openChannel;
     },
     linkTo: (pageOf) => {
       latest.pageOf = pageOf;

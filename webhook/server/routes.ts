@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// The Express application for the webhook's health and metrics endpoints. Admissions and checks are routed before it, in server.ts.
+// The Express application for the webhook's health, metrics and proof, which also forwards the API of the web UI. Admissions and checks
+// are routed before it, in server.ts.
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { RequestListener } from 'node:http';
+import type { MessagePort } from 'node:worker_threads';
 import express, { type NextFunction, type Request, type Response } from 'express';
+import { PROOF_PATH } from '../../attest/requests/index.ts';
 import { PAGE_STATUS, type PageErrorCode } from '../error.ts';
 import { failureEvent, type Log } from '../observability/log.ts';
 import type { Metrics } from '../observability/metrics.ts';
+import { relayInTurn } from './connections/relay.ts';
+import { type ProofSettings, proofRoute } from './proof.ts';
 
 export interface RoutesOptions {
   readonly metrics: Metrics;
@@ -16,9 +21,12 @@ export interface RoutesOptions {
   readonly troubles?: () => readonly string[];
   /** If set, `/metrics` requires it as a bearer token. Otherwise `/metrics` answers only callers on this machine. */
   readonly metricsToken?: string;
+  readonly proof?: ProofSettings | undefined;
+  /** Returns the function that opens a channel to the web UI's thread; undefined without a web UI. */
+  readonly ui?: (() => (() => MessagePort) | undefined) | undefined;
 }
 
-/** Serves `/healthz`, `/readyz` and `/metrics`, and a JSON 404 for unknown paths. */
+/** Serves `/healthz`, `/readyz`, `/proof`, `/metrics` and the API of the web UI, and a JSON 404 for unknown paths. */
 export function createRoutes(options: RoutesOptions): RequestListener {
   const app = express();
   app.disable('x-powered-by').disable('etag');
@@ -38,6 +46,16 @@ export function createRoutes(options: RoutesOptions): RequestListener {
     }
     options.metrics.ready(options.notReady().length === 0);
     response.type(options.metrics.contentType).send(await options.metrics.text());
+  });
+  if (options.proof !== undefined) app.get(PROOF_PATH, proofRoute(options.proof));
+  // Only the web UI's thread verifies the credentials. Without the header, it would accept the session of a browser.
+  app.get(/^\/v1\/./, (request, response, next) => {
+    if (request.headers.authorization === undefined) return next();
+    const open = options.ui?.();
+    if (open !== undefined) return relayInTurn(request, response, open);
+    const message = 'this path belongs to the API of the web UI, and the server runs without a web UI';
+    const hint = 'run countersign install again, or start countersign serve with --ui-listen';
+    refuse(response, { code: 'REQUEST_PATH', message, hint });
   });
   app.use((request, response) => {
     const message = `no endpoint accepts ${JSON.stringify(request.method)} at this path`;

@@ -25,7 +25,8 @@ import { httpsServer, listen, replaceCertificate, type TlsIdentity } from './con
 import type { Readers } from './connections/readers.ts';
 import { trackTraffic } from './connections/traffic.ts';
 import { type MonitoringSettings, type ServerMonitor, startMonitoring } from './monitoring/monitoring.ts';
-import { createRoutes } from './routes.ts';
+import type { ProofSettings } from './proof.ts';
+import { createRoutes, type RoutesOptions } from './routes.ts';
 
 /** A certificate with its key. `caCert` (PEM, one or more CAs) is for readiness, and for the metric about its expiry. */
 type ServedIdentity = TlsIdentity & { readonly caCert?: string };
@@ -58,6 +59,9 @@ export interface ServerOptions extends AdmissionSteps {
   readonly checks?: CheckService;
   /** Tells jobs how far their sets have been applied. Absent if the server does not offer this. */
   readonly applied?: AppliedSettings;
+  /** The record key, with which the server proves itself to commands. */
+  readonly signer?: ProofSettings['signer'];
+  readonly ui?: RoutesOptions['ui'];
   /** Threads that share the port. Absent if this thread serves all connections. */
   readonly readers?: Readers | undefined;
   readonly log: Log;
@@ -163,18 +167,21 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     o.applied &&
     openAppliedEndpoint({
       ...o.applied,
-      callerRules: () => o.checks?.callerRules(),
+      checks: o.checks,
       warnings,
       limits,
       log: o.log,
       now: o.now,
     });
   const { metricsToken } = o;
+  let current = o.tls;
   const routes = createRoutes({
     metrics,
     log: o.log,
     notReady,
     troubles,
+    proof: o.signer && { signer: o.signer, authorities: () => current.caCert ?? current.cert },
+    ui: o.ui,
     ...(metricsToken ? { metricsToken } : {}),
   });
   let clients = o.clients?.();
@@ -231,7 +238,6 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     () => void refresh(),
     o.refresh?.intervalMs ?? limits.renewIntervalMs,
   ).unref();
-  let current = o.tls;
   let stopped: Promise<void> | undefined;
   return {
     url,

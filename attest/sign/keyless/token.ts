@@ -33,10 +33,11 @@ export async function ambientToken(env: JobVariables): Promise<string> {
     throw new AttestError('IDENTITY_TOKEN', 'this job has no id token', {
       hint: 'GitLab: id_tokens: {SIGSTORE_ID_TOKEN: {aud: sigstore}}; GitHub: permissions: {id-token: write}; else --id-token FILE',
     });
-  return githubToken(url, bearer);
+  return githubToken(url, bearer, AUDIENCE);
 }
 
-async function githubToken(text: string, bearer: string): Promise<string> {
+/** Asks GitHub Actions for a token. @throws {AttestError} IDENTITY_TOKEN | SIGSTORE_REFUSED | SIGSTORE_UNAVAILABLE */
+export async function githubToken(text: string, bearer: string, audience: string): Promise<string> {
   const service = 'the token service of GitHub Actions';
   if (!URL.canParse(text) || !/^[\x21-\x7e]+$/.test(bearer))
     throw new AttestError(
@@ -44,7 +45,7 @@ async function githubToken(text: string, bearer: string): Promise<string> {
       `${service} has an invalid address or credential in this job's environment`,
     );
   const url = new URL(text);
-  url.searchParams.set('audience', AUDIENCE);
+  url.searchParams.set('audience', audience);
   const response = await postOrGet(service, url, { headers: { authorization: `Bearer ${bearer}` } });
   const token = at(response, 'value');
   if (typeof token === 'string') return token;

@@ -40,10 +40,11 @@ import type { Io } from '../../io.ts';
 import { withProgress } from '../../output/progress.ts';
 import { type ReportTarget, reserveReportSpace, writeReports } from '../../output/report.ts';
 import type { SkippedCounts } from '../../output/skipped.ts';
+import { namedServer } from '../../server/named.ts';
 import type { ChangeBundleOutput } from '../bundle.ts';
 import { noteVersion2 } from '../change.ts';
 import { serverExplanation } from '../explanation.ts';
-import { postCheck, serverOf } from './client.ts';
+import { postCheck } from './request.ts';
 import { type VerifiedCheckResponse, verifyCheckResponse } from './response.ts';
 
 interface ServerCheckOptions {
@@ -82,7 +83,7 @@ async function checkWith(
   { targets, failOn, exitOf, stated, bundle, installation, reader, renderer }: ServerCheckOptions & Tools,
 ): Promise<ExitCode> {
   const environment = requiredEnvironment(args);
-  const server = serverOf(args);
+  const server = namedServer(args, io);
   const found = findProject(args.text('project'), reader);
   const trust = trustFor(args, found?.project, environment);
   const readOptions = {
@@ -100,10 +101,10 @@ async function checkWith(
   const asking = withRecordFiles(args, io, set, async () => {
     const since = io.now();
     const bytes = await withProgress(io, 'asking the server', () =>
-      postCheck(request, { ...server, environment, unsent, ...(token === undefined ? {} : { token }) }),
+      postCheck(server, environment, request, unsent).finally(server.close),
     );
     return verifyCheckResponse(bytes, {
-      host: server.url.host,
+      host: server.host,
       environment,
       set,
       stated,

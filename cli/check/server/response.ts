@@ -13,7 +13,7 @@ import { type DecisionPredicate, isDecisionType, readDecision } from '../../../e
 import { proveRecord } from '../../../engine/record/prove.ts';
 import type { ObjectSet } from '../../../engine/record/set.ts';
 import { isPageAddress } from '../../../reports/html/report/check_report.ts';
-import { warningsIn } from './client.ts';
+import { warningsIn } from '../../server/connection.ts';
 import { decidedSet } from './set.ts';
 import { isDecision, titlesIn } from './shape.ts';
 

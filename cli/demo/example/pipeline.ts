@@ -11,8 +11,9 @@ import { type Document, readDocuments } from '../../../engine/manifest/index.ts'
 import { listSet } from '../../../engine/record/set.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../../project/installation.ts';
-import { postCheck } from '../../check/server/client.ts';
+import { postCheck } from '../../check/server/request.ts';
 import { STATE } from '../../init/state.ts';
+import { openConnection } from '../../server/connection.ts';
 import { DELIVERER, type EnvironmentName, GITLAB, idOf, JOB_AUDIENCE, repositoryOf } from './cast.ts';
 import { openIssuer } from './issuer.ts';
 import { commitOf, manifestOf, type Release } from './manifests.ts';
@@ -120,13 +121,10 @@ export function openPipeline(folder: string, url: string, now: () => Date): Pipe
         files: [{ name, content: bytes.toString('base64') }],
         ...{ application: release.application.name, revision: release.revision ?? release.version },
       };
-      const call = {
-        url: new URL('/v1/check', url),
-        ca,
-        environment,
-        token: await token(release, environment),
-      };
-      const reply: unknown = parseJsonBytes(await postCheck(request, call));
+      const connection = openConnection({ url: new URL(url), ca, hint: 'start the demo again' });
+      const bearer = `Bearer ${await token(release, environment)}`;
+      const sent = postCheck({ call: (one) => connection.send(one, bearer) }, environment, request);
+      const reply: unknown = parseJsonBytes(await sent.finally(connection.close));
       return {
         isAllowed: at(reply, 'decision', 'verdict') === 'allow',
         record: `${JSON.stringify(at(reply, 'record'))}\n`,

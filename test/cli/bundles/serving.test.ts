@@ -11,6 +11,7 @@ import { loadLock } from '../../../project/bundles/lock.ts';
 import type { CheckServerSettings } from '../../../webhook/api/check/settings.ts';
 import type { LoadedEvaluator } from '../../../webhook/server/policies/loaded.ts';
 import { openPolicies, type PolicyLoading } from '../../../webhook/server/policies/serving.ts';
+import { projectOf } from '../../engine/evaluator.ts';
 import { IO, place } from './place.ts';
 
 const here = place();
@@ -34,7 +35,7 @@ const releaseOf = (version: number): { reference: string; release: Release } => 
 });
 const checksOf = (): CheckServerSettings => ({
   policies: { environments: new Map(), customKinds: [] },
-  callerRules: { environments: new Map(), issuers: [] },
+  callerRules: { environments: new Map(), issuers: [], project: projectOf() },
   requesterOf: () => undefined,
   statementsBehind: () => [],
 });

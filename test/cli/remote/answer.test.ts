@@ -6,8 +6,9 @@ import { createServer, request, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { parseTrust } from '../../../attest/index.ts';
-import { postCheck } from '../../../cli/check/server/client.ts';
+import { postCheck } from '../../../cli/check/server/request.ts';
 import { type ExpectedResponse, verifyCheckResponse } from '../../../cli/check/server/response.ts';
+import { openConnection } from '../../../cli/server/connection.ts';
 import { CA, TLS } from '../../webhook/harness.ts';
 import { countersign } from '../world.ts';
 import { podOf, type Running, remove, type Shop, serve, shopOf } from './shop.ts';
@@ -194,9 +195,12 @@ describe('a check at a server that is not Countersign', () => {
     return typeof address === 'object' ? (address?.port ?? 0) : 0;
   };
   const asked = async (timeoutMs = 10_000): Promise<{ code: unknown; message: string }> => {
-    const url = new URL(`https://127.0.0.1:${portOf()}/v1/check`);
+    const url = new URL(`https://127.0.0.1:${portOf()}`);
+    const connection = openConnection({ url, ca: CA, hint: '' });
     try {
-      await postCheck({}, { url, ca: CA, environment: 'open', timeoutMs });
+      await postCheck({ call: (one) => connection.send({ ...one, timeoutMs }) }, 'open', {}).finally(
+        connection.close,
+      );
     } catch (error) {
       const message = String(Reflect.get(Object(error), 'message')).replaceAll(url.host, 'HOST');
       return { code: codeOf(error), message };

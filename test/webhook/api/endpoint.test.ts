@@ -8,12 +8,14 @@ import type { CheckService } from '../../../webhook/api/check/index.ts';
 import { WebhookError } from '../../../webhook/error.ts';
 import { DEFAULT_LIMITS } from '../../../webhook/http/limits.ts';
 import { memoryUses } from '../../attest/tokens/memory.ts';
+import { projectOf } from '../../engine/evaluator.ts';
 import { CA, type Running, start, stopAll } from '../harness.ts';
 
 afterAll(stopAll);
 
 const serviceOf = (check: CheckService['check']): CheckService => ({
-  callerRules: () => ({ environments: new Map([['open', 'any']]), issuers: [] }),
+  callerRules: () => ({ environments: new Map([['open', 'any']]), issuers: [], project: projectOf() }),
+  serverKey: new Uint8Array(),
   requesterOf: () => undefined,
   statementsBehind: () => [],
   uses: memoryUses(),

@@ -16,8 +16,9 @@ import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
 import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
-import { type CallerRules, requestedEnvironment, verifyCaller } from '../check/caller.ts';
-import { httpStatusOf } from '../check/endpoint.ts';
+import { requestedEnvironment, verifyReader } from '../check/caller.ts';
+import { type CheckService, httpStatusOf } from '../check/endpoint.ts';
+import { callerRefused } from '../identity.ts';
 import type { JobWarnings } from '../warnings.ts';
 import { openAppliedThread } from './thread.ts';
 
@@ -28,8 +29,8 @@ export interface AppliedSettings {
 }
 
 interface AppliedEndpointOptions extends AppliedSettings {
-  /** The callers that are accepted; undefined if the server has no environments. */
-  readonly callerRules: () => CallerRules | undefined;
+  /** Knows the callers that are accepted. */
+  readonly checks: Pick<CheckService, 'callerRules' | 'serverKey' | 'uses'> | undefined;
   readonly warnings: JobWarnings;
   readonly limits: Limits;
   readonly log: Log;
@@ -47,7 +48,7 @@ const MOST_WAITING = 32;
 export function openAppliedEndpoint({
   place,
   api,
-  callerRules,
+  checks,
   warnings,
   limits,
   log,
@@ -65,14 +66,17 @@ export function openAppliedEndpoint({
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     checkHeaders(request, limits);
     const environment = requestedEnvironment(request, '/v1/applied');
-    // Without environments, the empty rules refuse every caller.
-    const callers = callerRules() ?? { environments: new Map(), issuers: [] };
-    await verifyCaller(request.headers.authorization, environment, callers, now());
+    const rules = checks?.callerRules();
+    if (checks === undefined || rules === undefined)
+      throw callerRefused('the Project of the server trusts no issuer of id tokens');
+    const { serverKey, uses } = checks;
+    const caller = await verifyReader(request, environment, { ...rules, serverKey, uses, now: now() });
     // If the caller has disconnected meanwhile, reading the body would never end.
     const body = request.destroyed ? undefined : await readBody(request, limits, memory);
     if (body === undefined) return;
     waiting += 1;
     try {
+      caller.checkBody(body);
       if (waiting > MOST_WAITING)
         throw new WebhookError('SERVER_BUSY', `${MOST_WAITING} searches are waiting`, { hint: 'try again' });
       const records = await thread.about(parseAppliedRequest(body, environment));

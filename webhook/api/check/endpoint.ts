@@ -13,15 +13,9 @@ import type { Limits } from '../../http/limits.ts';
 import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
 import type { Metrics } from '../../observability/metrics.ts';
+import { callerRefused } from '../identity.ts';
 import type { JobWarnings } from '../warnings.ts';
-import {
-  type Caller,
-  type CallerRules,
-  callerRefused,
-  queryOf,
-  requestedEnvironment,
-  verifyCaller,
-} from './caller.ts';
+import { type Caller, type CallerRules, queryOf, requestedEnvironment, verifyCaller } from './caller.ts';
 import type { CheckFacts, CheckResult } from './checking.ts';
 import type { CheckThread } from './thread.ts';
 
@@ -40,6 +34,8 @@ export interface CheckService extends Pick<CheckThread, 'check'> {
   readonly heldSets?: ((environment: string) => CheckFacts['inForce']) | undefined;
   /** The tokens that were already used. */
   readonly uses: TokenUses;
+  /** The record key (SPKI DER), which SSH signatures and logins name. */
+  readonly serverKey: Uint8Array;
   /**
    * Signs a statement, appends it to the ledger, and stores the other parts of `Recordable`. Resolves with the signed record when all is
    * durable.
@@ -87,9 +83,11 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
     const body = await readBody(request, checkLimits, memory);
     if (body === undefined) return;
     try {
+      caller.checkBody(body);
       await markTokenUsed(caller, service);
-      const { oidc } = caller;
-      const requester = service.requesterOf(oidc);
+      const { oidc, person } = caller;
+      const signer = person && ({ id: person.name, how: 'key', trust: 'verified' } as const);
+      const requester = service.requesterOf(oidc) ?? signer;
       // The types of the files that the job found but did not send, such as Dockerfiles. The check is refused if a rule needs them.
       const unsent = queryOf(request).getAll('unsent');
       const acceptsVersion2 = queryOf(request).get('set') === '2';
@@ -161,7 +159,7 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
 
   async function callerFor(
     service: CheckService,
-    { headers }: IncomingMessage,
+    request: IncomingMessage,
     environment: string,
   ): Promise<Caller> {
     const rules = service.callerRules();
@@ -169,7 +167,8 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
       throw new WebhookError('REQUEST_ENVIRONMENT', 'this server has no Project with environments', {
         hint: 'start the server with serve --project FILE, because it uses only its own Project',
       });
-    return verifyCaller(headers.authorization, environment, rules, options.now());
+    const { serverKey, uses } = service;
+    return verifyCaller(request, environment, { ...rules, serverKey, uses, now: options.now() });
   }
 
   /** Marks a token as used, because each token is valid for one check. @throws {WebhookError} CALLER_REFUSED */

@@ -28,6 +28,7 @@ interface RecordStores {
   /** Returns the signed approvals and waivers that the server has fetched from the Project's record sources. */
   readonly published?: () => readonly { readonly bytes: Uint8Array }[];
   readonly heldSets?: CheckService['heldSets'];
+  readonly serverKey: CheckService['serverKey'];
 }
 
 /** The state behind `POST /v1/check`, which outlives reloads of the Project. */
@@ -77,6 +78,7 @@ export function openCheckServer(
       requesterOf: (oidc) => current?.requesterOf(oidc),
       statementsBehind: (ids) => statementFiles(ids, records),
       uses,
+      serverKey: records.serverKey,
       heldSets: records.heldSets,
       record: (evaluated) => record(evaluated, records),
     }),
@@ -94,7 +96,7 @@ export function openCheckServer(
  */
 export async function recordAndRead(
   { statement, lists, storedInput }: Recordable,
-  { place, recording, keeper }: RecordStores,
+  { place, recording, keeper }: Omit<RecordStores, 'serverKey'>,
 ): Promise<SigstoreBundle> {
   // The record of a large set holds only the digests of its lists of objects and images, so the lists are stored first.
   if (lists.length > 0) await storeLists(place.state, lists);

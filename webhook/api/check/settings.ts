@@ -64,7 +64,7 @@ export function checkSettingsOf(
   }
   return {
     policies: { environments, customKinds: project.customKinds ?? [] },
-    callerRules: { environments: callers, issuers: issuersOf(project) },
+    callerRules: { environments: callers, issuers: issuersOf(project), project },
     requesterOf: (tokens) => identifyRequester(projectFile, { authors: [], tokens }).requester,
     statementsBehind: (ids) => readSupportingStatements(new Set(ids), projectFile).map(({ bytes }) => bytes),
   };

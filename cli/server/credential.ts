@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+// Chooses how the caller proves to a server who they are, and makes the header Authorization of each request.
+import { randomBytes } from 'node:crypto';
+import {
+  bodyDigest,
+  isRead,
+  loginPrefix,
+  READ_VALID_MS,
+  REQUEST_NAMESPACE,
+  requestMessage,
+  signatureHeader,
+} from '../../attest/requests/index.ts';
+import { githubToken } from '../../attest/sign/keyless/token.ts';
+import { isKeyUri } from '../../attest/sign/source.ts';
+import { at } from '../../base/json/fields.ts';
+import { parseStrict } from '../../base/json/strict.ts';
+import { readSource } from '../../project/files/read.ts';
+import type { LoadedProject } from '../../project/project.ts';
+import type { Args } from '../args.ts';
+import { UsageError } from '../exit.ts';
+import { readToken } from '../inputs/tokens.ts';
+import type { Io } from '../io.ts';
+import { loginToken } from '../people/login.ts';
+import { findSshSigner, type SshSigner } from '../sign/ssh.ts';
+import type { ServerRequest } from './server.ts';
+
+/** Returns the header Authorization for a request. */
+export type Credential = (request: ServerRequest) => Promise<string>;
+
+export interface CallerContext {
+  readonly found: LoadedProject;
+  readonly args: Args;
+  readonly io: Io;
+}
+
+const VARIABLE = 'COUNTERSIGN_ID_TOKEN';
+/** A credential is renewed this long before its end, which allows for a server's clock that is ahead. */
+const MARGIN_MS = 2 * 60_000;
+
+/**
+ * Takes the first of these: a flag, the token of a CI job, an SSH key of a listed person, the login.
+ * @param serverKey the server's record key (SPKI DER)
+ * @throws {UsageError} if the caller has none
+ */
+export async function chooseCredential(context: CallerContext, serverKey: Uint8Array): Promise<Credential> {
+  const {
+    found: { project },
+    args,
+    io,
+  } = context;
+  const login = bearer(() => loginToken(context, loginPrefix(serverKey)));
+  const [name, keyFile] = [args.text('id-token'), args.text('key')];
+  // A file is read each time, so that a job can renew a token that expires.
+  if (name !== undefined) return bearer(async () => readToken(name, io));
+  if (keyFile === undefined && args.has('login')) return login;
+  const named = keyFile === undefined ? undefined : await findSshSigner(project, io, keyFile);
+  if (named !== undefined) return signing(named, serverKey, io);
+  // Another kind of key, in a file or in a KMS, signs only statements. The request then needs one of the other credentials.
+  if (keyFile !== undefined && !isKeyUri(keyFile)) readSource(keyFile);
+  const job = jobCredential(context);
+  if (job !== undefined) return job;
+  const own = await findSshSigner(project, io);
+  if (own !== undefined) return signing(own, serverKey, io);
+  if (project.login !== undefined) return login;
+  throw new UsageError(
+    'the server must know who asks, but the Project lists none of your SSH keys, and there is no id token',
+    `load your key with ssh-add, or name it with --key FILE; countersign protect adds people; a CI job sets ${VARIABLE}`,
+  );
+}
+
+const bearer =
+  (token: () => Promise<string>): Credential =>
+  async () =>
+    `Bearer ${await token()}`;
+
+function jobCredential({ found, io }: CallerContext): Credential | undefined {
+  if (io.env[VARIABLE]) return bearer(async () => readToken(VARIABLE, io));
+  const [url, secret] = [io.env['ACTIONS_ID_TOKEN_REQUEST_URL'], io.env['ACTIONS_ID_TOKEN_REQUEST_TOKEN']];
+  const audience = found.project.issuers?.find(({ kind }) => kind === 'github')?.audience;
+  if (!url || !secret || audience === undefined) return undefined;
+  let last: { readonly token: string; readonly untilMs: number } | undefined;
+  return bearer(async () => {
+    if (last === undefined || io.now().getTime() >= last.untilMs) {
+      const token = await githubToken(url, secret, audience);
+      const expires = at(parseStrict(Buffer.from(token.split('.')[1] ?? '', 'base64url'))?.value, 'exp');
+      last = { token, untilMs: typeof expires === 'number' ? expires * 1_000 - MARGIN_MS : 0 };
+    }
+    return last.token;
+  });
+}
+
+/** Signs each request that changes something. The signature of a read is reused, so that a hardware key is not touched at each poll. */
+function signing(signer: SshSigner, serverKey: Uint8Array, io: Io): Credential {
+  const reads = new Map<string, { readonly header: string; readonly untilMs: number }>();
+  return async ({ path, body }) => {
+    const request = { method: body === undefined ? 'GET' : 'POST', path, digest: bodyDigest(body) };
+    const [id, nowMs] = [JSON.stringify(request), io.now().getTime()];
+    const known = reads.get(id);
+    if (known !== undefined && nowMs < known.untilMs) return known.header;
+    const fields = {
+      ...request,
+      serverKey,
+      time: Math.floor(nowMs / 1_000),
+      nonce: randomBytes(16).toString('hex'),
+    };
+    const header = signatureHeader(fields, await signer.sign(requestMessage(fields), REQUEST_NAMESPACE));
+    if (isRead(request)) reads.set(id, { header, untilMs: nowMs + READ_VALID_MS - MARGIN_MS });
+    return header;
+  };
+}

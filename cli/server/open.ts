@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+// Opens the server that the Project names: finds it, verifies its key, and sends each request with the caller's credential.
+import { readPublicKey } from '../../attest/sign/key.ts';
+import { errorField } from '../../base/error.ts';
+import type { Environment } from '../../engine/config/project.ts';
+import type { ServerSettings } from '../../engine/config/server.ts';
+import { trustOf } from '../../project/people/standing.ts';
+import { readTrustFile } from '../../project/trust_file.ts';
+import { forwardedAddress } from './cluster.ts';
+import { type Connection, type ServerAddress, socketErrorOf } from './connection.ts';
+import { type CallerContext, type Credential, chooseCredential } from './credential.ts';
+import { settingsFor } from './find.ts';
+import { provenConnection } from './proof.ts';
+import type { Server, ServerCalls, ServerRequest } from './server.ts';
+
+/** `environment` may be absent if the Project has only one server. */
+type ServerChoice = CallerContext & { readonly environment?: Environment | undefined };
+
+/**
+ * Resolves when the server has proved its key. The caller closes it.
+ * Rejects with {UsageError}; {AttestError} SERVER_* | TRUST_*; {ClusterError} CLUSTER_*
+ */
+export async function openServer(choice: ServerChoice): Promise<Server & ServerCalls> {
+  const {
+    found: { project },
+    args,
+    io,
+  } = choice;
+  const settings = settingsFor(project, choice.environment);
+  const file = args.text('trust');
+  const trust = file === undefined ? trustOf(project) : readTrustFile(file);
+  const address = { ...(await addressOf(settings, choice)), ca: settings.ca };
+  let isNoted = false;
+  const connect = async (): Promise<Connection> => {
+    const { connection, hasNewCa } = await provenConnection(address, settings.key);
+    if (hasNewCa && !isNoted)
+      io.err(
+        'note: the server has a new CA, which its key has signed; countersign install updates countersign.yaml\n',
+      );
+    isNoted ||= hasNewCa;
+    return connection;
+  };
+  let current: Promise<Connection> | undefined = Promise.resolve(await connect());
+  let credential: Promise<Credential> | undefined;
+
+  /** After a failure of the network the server must prove itself again, because its pod or its CA may have changed. */
+  async function attempt(request: ServerRequest, authorization: string): Promise<Uint8Array> {
+    current ??= connect();
+    const used = current;
+    const forget = (): void => {
+      if (current === used) current = undefined;
+    };
+    used.catch(forget);
+    const connection = await used;
+    return connection.send(request, authorization).catch((error: unknown) => {
+      if (socketErrorOf(error) === undefined) throw error;
+      forget();
+      connection.close();
+      throw error;
+    });
+  }
+
+  return {
+    settings,
+    trust,
+    host: address.url.host,
+    async call(stated) {
+      // The signature must cover the path in the form in which it is sent.
+      const { pathname, search } = new URL(stated.path, 'https://server');
+      const request = { ...stated, path: `${pathname}${search}` };
+      credential ??= chooseCredential(choice, readPublicKey(settings.key).publicKeyDer);
+      const authorization = await (await credential)(request);
+      // The second attempt has the same signature, so a server that has acted on the first one refuses it.
+      return attempt(request, authorization).catch((error: unknown) => {
+        if (errorField(socketErrorOf(error), 'code') === undefined) throw error;
+        return attempt(request, authorization);
+      });
+    },
+    close: async () => (await current?.catch(() => undefined))?.close(),
+  };
+}
+
+async function addressOf(settings: ServerSettings, { args, io }: CallerContext): Promise<ServerAddress> {
+  const { url, service = '' } = settings;
+  if (url === undefined) return forwardedAddress(service, { settings, args, io });
+  return {
+    url: new URL(url),
+    hint: 'check the network, and server.url in the Project; countersign doctor shows whether the server runs',
+  };
+}
