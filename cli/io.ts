@@ -12,6 +12,8 @@ export interface Io extends Host {
   readonly outOrThrow?: (text: string) => void;
   readonly err: (text: string) => void;
   readonly stdin: () => Promise<Uint8Array>;
+  /** Reads one line of standard input; undefined at its end. If absent, the first line of `stdin` is used. */
+  readonly stdinLine?: () => Promise<string | undefined>;
   /**
    * Asks for a password at the terminal without showing the input; undefined if nobody is there. Absent if there never is a
    * terminal.

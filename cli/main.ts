@@ -52,6 +52,12 @@ const io: Io = {
     }
   },
   stdin: () => readStream(process.stdin),
+  stdinLine: async () => {
+    const lines = (await import('node:readline')).createInterface({ input: process.stdin, terminal: false });
+    const { value } = await lines[Symbol.asyncIterator]().next();
+    lines.close();
+    return value;
+  },
   askPassword: async (question) => {
     if (!process.stdin.isTTY || !isTerminal(STDERR)) return undefined;
     const { askHidden } = await import('./sign/prompt.ts');

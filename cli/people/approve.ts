@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `countersign approve`: shows a set of objects, or another person's statement, and signs its approval.
+// `countersign approve`: shows a change, a set of objects or another person's statement, and signs its approval. Alone, it lists what waits.
 
 import { oneLine } from '../../base/escape/log.ts';
 import type { AnySignedStatement } from '../../engine/approvals/index.ts';
@@ -7,57 +7,81 @@ import { approvalDraft, SECOND_ROLES, secondDraft } from '../../project/people/d
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
+import { hasServer } from '../server/find.ts';
+import { idArgument, namedById } from './ids/find.ts';
+import { reportChange } from './ids/progress.ts';
+import { approveChange } from './ids/verdict.ts';
+import { listWaiting } from './ids/waiting.ts';
 import type { ShownSet } from './sets/set.ts';
-import { roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
+import { refuseBesideId, refuseFlags, roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
+import { namesSigner } from './signer.ts';
 import {
   draftOptions,
+  optionalProject,
   parseEndTime,
   readVerifiedStatement,
   type SigningContext,
   shown,
-  signAndWrite,
+  signAndStore,
   signingContext,
+  statementText,
+  storedLabel,
 } from './signing.ts';
 
 export const approve: Command = {
   name: 'approve',
-  summary:
-    'Shows what is to be approved, and signs the approval of exactly these objects for one environment.',
-  positionals: 'PATH…|RECORD|STATEMENT',
-  first: [
-    'env',
-    'key',
-    'login',
-    'role',
-    'comment',
-    'expires',
-    'namespace',
-    'application',
-    'listing',
-    'previous',
-  ],
+  summary: 'Shows a change and signs its approval. Without arguments, lists what waits for you.',
+  positionals: '[ID|PATH…|RECORD|STATEMENT]',
+  first: ['yes', 'all', 'comment', 'role', 'key', 'login', 'env', 'format'],
   details: [
-    'PATH is manifests, charts and folders: the same as for check --record, with the same flags for rendering. RECORD is a decision record, which is verified first. STATEMENT is a waiver, a break-glass or a lock',
-    'that another person signed. Without --key or --login nothing is signed. The requester and the authors of a change cannot approve it, and\neach person counts once.',
-    'Exit code: 0 signed, or shown; 1 the record does not hold; 4 the objects could not be evaluated, and nothing is signed.',
+    'ID is at least 12 digits of the digest of a change, a waiver, a break-glass or a lock on the server. The command shows who asks and why,',
+    'the findings and the difference from what runs. It then asks, signs with your SSH key or the login, and sends the approval.',
+    'The answer may come from standard input. The requester and the authors of a change cannot approve it, and each person counts once.',
+    'PATH is manifests, charts and folders: the same as for check --record, with the same flags for rendering. RECORD is a decision record,',
+    'which is verified first. STATEMENT is the file of a waiver, a break-glass or a lock that another person signed. For these three, nothing',
+    'is signed without --key or --login.',
+    'Exit code: 0 signed, or shown; 1 the record does not hold, or the change no longer waits; 2 you did not answer yes, or may not approve;',
+    '4 the objects could not be evaluated; 5 the server cannot be reached or verified.',
   ].join('\n'),
   flags: {
     role: {
       value: 'ROLE',
-      help: 'role that the approval counts for (default: the only role that the environment requires)',
+      help: 'role that the approval counts for (default: the only role that the environment requires, or that you have)',
     },
     comment: { value: 'TEXT', help: 'comment that is signed with the approval' },
     expires: { value: 'TIME', help: 'when the approval ends (default 7d)' },
+    format: { value: 'text|json', help: 'how to print the list of what waits for you' },
     ...SET_FLAGS,
   },
   run,
 };
 
-/** A statement gets its second signature. Manifests or a record are shown as a set, which is approved if a key or login is given. */
+const OF_SIGNING = ['role', 'comment', 'expires', 'out', 'yes', 'all'];
+
 async function run(args: Args, io: Io): Promise<ExitCode> {
+  const project = optionalProject(args, io);
+  const isAlone = args.positionals.length === 0 && !args.has('from') && !args.has('delete');
+  if (project !== undefined && isAlone && hasServer(project.found.project)) {
+    refuseBesideId(args, 'the list', OF_SIGNING);
+    return listWaiting(project);
+  }
+  const id = project && idArgument(project);
+  if (project === undefined || id === undefined) return approveFiles(args, io);
+  refuseBesideId(args, 'an id', ['format']);
+  const extras = optionalParts(args, io.now());
+  const named = await namedById(id, project);
+  return 'change' in named
+    ? approveChange(named, extras)
+    : approveStatement(named.statement, id, named.context);
+}
+
+/** A statement gets its second signature. Manifests or a record are shown as a set, which is approved if a key or login is given. */
+async function approveFiles(args: Args, io: Io): Promise<ExitCode> {
   const file = singleFile(args, 'approve', 'countersign approve PATH… --env NAME --key FILE');
+  refuseFlags(args, ['yes', 'all', 'format'], 'files, which are signed only with --key or --login');
   const context = signingContext(args, io);
-  if (file?.kind === 'statement') return approveStatement(file.path, context);
+  if (file?.kind === 'statement')
+    return approveStatement(await readVerifiedStatement(file.path, context), file.path, context);
   const set = await showSet(file?.path, context);
   if (set === undefined) return 1;
   if (set.verdict === 'error') {
@@ -68,7 +92,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     io.err(
       'note: these objects are denied: an approval does not lift findings, but a waiver does (countersign waive)\n',
     );
-  if (!args.has('key') && !args.has('login')) {
+  if (!namesSigner(args)) {
     io.err('note: nothing is signed without --key or --login\n');
     return 0;
   }
@@ -84,11 +108,14 @@ async function sign(set: ShownSet, context: SigningContext): Promise<ExitCode> {
     role: roleFor(context),
     ...optionalParts(context.args, options.now),
   };
-  const { file, signed } = await signAndWrite(
+  const stored = await signAndStore(
     approvalDraft({ ...parts, policiesDigest: set.policiesDigest }, options),
     context,
   );
-  io.out(`${file}: ${signed.person} approves sha256:${set.digest} for ${shown(environment.name)}\n`);
+  io.out(
+    `${storedLabel(stored)}: ${oneLine(stored.signed.person)} approves sha256:${set.digest} for ${shown(environment.name)}\n`,
+  );
+  reportChange(stored, io);
   return 0;
 }
 
@@ -116,9 +143,12 @@ const IDLE = ['role', 'previous', 'state'] as const;
  * Signs another person's statement. A waiver, or the opening of a release lock, counts only with this second signature. For a break-glass
  * (emergency override) the signature is its review.
  */
-async function approveStatement(path: string, context: SigningContext): Promise<ExitCode> {
+async function approveStatement(
+  target: AnySignedStatement,
+  path: string,
+  context: SigningContext,
+): Promise<ExitCode> {
   const { args, io } = context;
-  const target = await readVerifiedStatement(path, context);
   if (target.kind === 'approval' || target.kind === 'revocation')
     throw new UsageError(
       `${JSON.stringify(path)} is ${target.kind === 'approval' ? 'an approval' : 'a revocation'}`,
@@ -143,25 +173,18 @@ async function approveStatement(path: string, context: SigningContext): Promise<
       `--${idle} has no effect on a ${target.kind}`,
       idle === 'expires' ? NO_EXPIRY_HINTS[role] : `its role is ${role}`,
     );
-  io.out(`${statementText(target)}\n`);
-  if (!args.has('key') && !args.has('login')) {
+  io.out(statementText(target));
+  if (context.isById !== true && !namesSigner(args)) {
     io.err('note: nothing is signed without --key or --login\n');
     return 0;
   }
   const options = draftOptions(context);
-  const { file, signed } = await signAndWrite(
-    secondDraft(target, optionalParts(args, options.now), options),
-    context,
-  );
-  io.out(`${file}: ${signed.person} approves the ${target.kind} of ${target.person}\n`);
+  const what = `the ${target.kind} of ${target.person}`;
+  const draft = secondDraft(target, optionalParts(args, options.now), options);
+  const stored = await signAndStore(draft, context, { question: `approve ${what}` });
+  io.out(`${storedLabel(stored)}: ${oneLine(`${stored.signed.person} approves ${what}`)}\n`);
+  reportChange(stored, io);
+  if (stored.isSent && stored.change === undefined && role !== 'review')
+    io.out(`next: ${oneLine(target.person)} runs countersign deploy again\n`);
   return 0;
 }
-
-function statementText({ kind, person, id, statement: { predicate } }: AnySignedStatement): string {
-  const lines = Object.entries(predicate).map(
-    ([name, value]) => `    ${oneLine(name)}: ${shown(String(plain(value)))}`,
-  );
-  return [`${kind} of ${person}, sha256:${id}`, ...lines].join('\n');
-}
-
-const plain = (value: unknown): unknown => (typeof value === 'string' ? value : JSON.stringify(value));

@@ -11,11 +11,13 @@ import {
   signatoriesOf,
 } from '../../engine/approvals/index.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
+import type { Environment, Project } from '../../engine/config/project.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { flagChoice } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { hasServer } from '../server/find.ts';
 import { type SigningContext, signingContext } from './signing.ts';
 
 export const approvers: Command = {
@@ -26,7 +28,10 @@ export const approvers: Command = {
   details:
     'Reads only the Project. A person who has no valid key or login for an action is listed as unable to sign.',
   flags: {
-    env: { value: 'NAME', help: 'the environment' },
+    env: {
+      value: 'NAME',
+      help: 'the environment (default with a server or deployers: the only protected one)',
+    },
     project: { value: 'FILE', help: 'the Project (default countersign.yaml in this folder)' },
     format: { value: 'text|json', help: 'how to print the list' },
   },
@@ -81,28 +86,36 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 function actionsOf({ found: { project }, environment, io }: SigningContext): readonly SigningAction[] {
   const { name, approvals = [], breakGlass } = environment;
   const trust = trustOf(project);
+  const isById = usesDeploy(project, environment);
   // Completes an action with its possible signers, and its commands with the flags for signing.
   const duty = (
     stated: Omit<SigningAction, 'people'>,
     who: Pick<SignerConditions, 'from' | 'uses'>,
   ): SigningAction => {
     const people = signatoriesOf(project, trust, { ...who, environment: name, now: io.now() });
-    const sign = `--env ${name} ${people.some(({ by }) => by.includes('login')) ? '--login browser' : '--key FILE'}`;
+    const signer = people.some(({ by }) => by.includes('login')) ? '--login browser' : '--key FILE';
+    const sign = isById ? envFlag(project, name) : ` --env ${name} ${signer}`;
     return {
       ...stated,
       people,
-      commands: stated.commands.map((command) => `countersign ${command} ${sign}`),
+      commands: stated.commands.map((command) => `countersign ${command}${sign}`),
     };
   };
   const [waive, glass] = [
-    'waive RULE --object ID --reason TEXT --ticket ID --expires 7d',
+    isById ? 'waive ID --reason TEXT' : 'waive RULE --object ID --reason TEXT --ticket ID --expires 7d',
     `break-glass --incident ID --user NAME --for ${Math.min(2, breakGlass?.longestHours ?? 2)}h`,
   ];
   // Actions on sets that were approved earlier. They are listed only for a protected environment, and only if somebody is eligible.
   // Rollback has no `from`: any key for approval, break-glass or record (`OPERATING_USES`) may sign it.
   const ofSets = [
     duty(
-      { action: 'rollback', count: 1, commands: ['rollback BUNDLE', 'revoke BUNDLE --reason TEXT'] },
+      {
+        action: 'rollback',
+        count: 1,
+        commands: isById
+          ? ['rollback sha256:…', 'revoke ID --reason TEXT']
+          : ['rollback BUNDLE', 'revoke BUNDLE --reason TEXT'],
+      },
       { uses: OPERATING_USES },
     ),
     ...reinstateRules(environment).map(({ role, count, from }) =>
@@ -125,7 +138,9 @@ function actionsOf({ found: { project }, environment, io }: SigningContext): rea
           role,
           count,
           ...(imported && { forge: imported.forge }),
-          commands: [`approve PATH… --role ${role}`, `reject PATH… --role ${role} --reason TEXT`],
+          commands: isById
+            ? ['approve ID', 'reject ID --reason TEXT']
+            : [`approve PATH… --role ${role}`, `reject PATH… --role ${role} --reason TEXT`],
         },
         { from, uses: ['approval'] },
       ),
@@ -134,7 +149,7 @@ function actionsOf({ found: { project }, environment, io }: SigningContext): rea
       ? []
       : [
           duty(
-            { action: 'waive', count: 1, commands: [waive, 'approve WAIVER'] },
+            { action: 'waive', count: 1, commands: [waive, isById ? 'approve ID' : 'approve WAIVER'] },
             { from: project.waivers.from, uses: ['waiver'] },
           ),
         ]),
@@ -150,18 +165,39 @@ function actionsOf({ found: { project }, environment, io }: SigningContext): rea
   ];
 }
 
+const usesDeploy = (project: Project, environment: Environment): boolean =>
+  hasServer(project, environment) || environment.deployers !== undefined;
+
+/** Commands find the only protected environment by themselves. */
+const envFlag = ({ environments }: Project, name: string): string =>
+  environments.every((one) => isProtected(one) === (one.name === name)) ? '' : ` --env ${name}`;
+
 /** The list for a terminal: what a change needs, each action with its signers, and then the actions that nobody can take. */
-function actionsText(actions: readonly SigningAction[], { environment }: SigningContext): string {
-  const { name, approvals = [] } = environment;
+function actionsText(
+  actions: readonly SigningAction[],
+  { found: { project }, environment }: SigningContext,
+): string {
+  const { name, approvals = [], deployers } = environment;
   const needs =
     approvals.length === 0
       ? 'needs no approvals'
       : 'needs approvals from people who neither requested nor wrote it';
-  const pipeline = [
-    'the webhook requires the record of an allowed check:',
-    `    countersign check PATH… --env ${name} --key KEY --record record.json --bundle change`,
-    '    countersign publish change',
-  ];
+  const who = deployers
+    ?.map((one) => (typeof one === 'string' ? one : `the jobs of ${one.project}`))
+    .join(', ');
+  const pipeline = usesDeploy(project, environment)
+    ? [
+        `ask for a change, or go back to the previous one: ${who ?? 'everybody whom the server knows'}`,
+        `    countersign deploy PATH…${envFlag(project, name)}`,
+        `    countersign deploy --rollback${envFlag(project, name)}`,
+        'list what waits for you, with the ids:',
+        '    countersign approve',
+      ]
+    : [
+        'the webhook requires the record of an allowed check:',
+        `    countersign check PATH… --env ${name} --key KEY --record record.json --bundle change`,
+        '    countersign publish change',
+      ];
   const absent = (
     ['waive', 'break-glass', ...(isProtected(environment) ? (['reinstate'] as const) : [])] as const
   )

@@ -4,21 +4,25 @@
 
 import { codeOf, messageOf } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
-import { environmentDigest, onlyForText, type Review, reviewsOf } from '../../engine/approvals/index.ts';
-import { isAmong } from '../../engine/config/people.ts';
+import { onlyForText, type Review, reviewsOf } from '../../engine/approvals/index.ts';
+import { BREAK_GLASS_HOURS, breakGlassDraft } from '../../project/people/drafts.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { refuseArguments, requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
 import { hintToPublish } from './orders/effect.ts';
 import {
+  draftOptions,
   gatherStatements,
   parseEndTime,
+  preferringServer,
+  READING_FLAGS,
   type SigningContext,
   STATEMENT_FLAGS,
   shown,
-  signAndWrite,
+  signAndStore,
   signingContext,
+  storedLabel,
 } from './signing.ts';
 import { usesInLedger } from './uses.ts';
 import type { UseCounts } from './waivers.ts';
@@ -32,7 +36,8 @@ export const breakGlass: Command = {
     'Break-glass needs no ledger and no login, only a key that the Project already trusts. The environment states how many people must sign',
     'for the same incident (breakGlass: quorum). Each change that is let through is recorded with the basis break-glass. Changes that could\nnot be evaluated stay blocked.',
     'With --user it holds only for these users: as the API server names them, or for a check as the Project names the person behind its key\nor id token. Without --user it holds for everybody.',
-    'Another person reviews the break-glass with countersign approve FILE; countersign reviews lists what is overdue.',
+    'With a server, it asks, signs with your SSH key or the login, and sends. If the server cannot be reached, the signed file is kept.',
+    'Another person reviews the break-glass with countersign approve ID or FILE; countersign reviews lists what is overdue.',
   ].join('\n'),
   flags: {
     incident: { value: 'ID', help: 'id of the incident' },
@@ -50,11 +55,11 @@ export const breakGlass: Command = {
 
 async function run(args: Args, io: Io): Promise<ExitCode> {
   refuseArguments(args, 'break-glass');
-  const context = signingContext(args, io);
+  const context = preferringServer(signingContext(args, io));
   const now = io.now();
   const { name, breakGlass: rule } = context.environment;
   const until = parseEndTime('for', requiredFlag(args, 'for'), now);
-  const most = rule?.longestHours ?? 4;
+  const most = rule?.longestHours ?? BREAK_GLASS_HOURS;
   if (rule === undefined)
     throw new UsageError(
       `environment ${JSON.stringify(name)} does not allow break-glass`,
@@ -64,32 +69,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     throw new UsageError(`--for is longer than ${most} hours`, 'sign again when the time is up');
   const reason = args.text('reason');
   const incident = requiredFlag(args, 'incident');
-  const named = namedUsers(args);
-  const { file, signed } = await signAndWrite(
-    {
-      kind: 'break-glass',
-      subject: [{ name: 'environment.txt', digest: { sha256: environmentDigest(name) } }],
-      predicate: {
-        environment: name,
-        incident,
-        ...named,
-        time: now.toISOString(),
-        until,
-        ...(reason === undefined ? {} : { reason }),
-      },
-    },
-    context,
-    ({ person }) => {
-      const own = context.found.project.people?.find((one) => one.name === person);
-      if (own !== undefined && isAmong(own, rule.from)) return;
-      throw new UsageError(
-        `${person} may not use break-glass for ${JSON.stringify(name)}`,
-        `these may: ${rule.from.join(', ')}`,
-      );
-    },
+  const draft = breakGlassDraft(
+    { incident, until, reason, users: args.list('user') },
+    { ...draftOptions(context), now },
   );
+  const [named, stored] = [draft.predicate, await signAndStore(draft, context)];
   io.out(
-    `${file}: ${signed.person} uses break-glass in ${shown(name)} for ${shown(incident)}, until ${until}${oneLine(onlyForText(named))}\n`,
+    `${storedLabel(stored)}: ${oneLine(stored.signed.person)} uses break-glass in ${shown(name)} for ${shown(incident)}, until ${until}${oneLine(onlyForText(named))}\n`,
   );
   const quorum = rule.quorum ?? 1;
   io.err(
@@ -97,20 +83,12 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   );
   if (named.users === undefined)
     io.err('hint: this holds for everybody; --user NAME limits a break-glass to the people who need it\n');
-  hintToPublish(file, context);
-  return 0;
-}
-
-/** The field `users` of the statement, from `--user`. */
-function namedUsers(args: Args): { readonly users?: readonly string[] } {
-  const users = [...new Set(args.list('user'))].sort();
-  const inexact = users.find((user) => user === '' || user.includes('*'));
-  if (inexact !== undefined)
-    throw new UsageError(
-      `--user ${JSON.stringify(inexact)} must be the exact name of a user`,
-      'kubectl auth whoami prints your name; repeat --user for each user',
+  if (stored.isSent)
+    io.out(
+      `next: another person reviews it with countersign approve ${stored.name}\nto end it early: countersign revoke ${stored.name} --reason TEXT\n`,
     );
-  return users.length === 0 ? {} : { users };
+  hintToPublish(stored, context);
+  return 0;
 }
 
 export const reviews: Command = {
@@ -120,13 +98,12 @@ export const reviews: Command = {
   details:
     'With a ledger, also shows how many records rest on each of them. Exit code: 0 no review is overdue; 1 a review is overdue.',
   flags: {
-    env: { value: 'NAME', help: 'the environment' },
-    project: STATEMENT_FLAGS['project'] ?? { help: '' },
+    ...READING_FLAGS,
     state: { value: 'DIR', help: 'folder of the ledger (default: the ledger folder of the Project)' },
   },
   run: async (args, io) => {
     refuseArguments(args, 'reviews');
-    const context = signingContext(args, io);
+    const context = { ...signingContext(args, io), prefersServer: true };
     const all = reviewsOf((await gatherStatements(context)).signed, context.environment, io.now());
     const uses = await usesOf(all, context);
     for (const { state, incident, by, until, due, reviewer, id, ...glass } of all)

@@ -20,11 +20,14 @@ import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
 import {
   gatherStatements,
+  READING_FLAGS,
   type SigningContext,
   STATEMENT_FLAGS,
   shown,
-  signAndWrite,
+  signAndStore,
   signingContext,
+  storedArguments,
+  storedLabel,
 } from './signing.ts';
 
 const RELEASE: Flags = { release: { value: 'NAME', help: 'name of the release' } };
@@ -36,7 +39,7 @@ export const lock: Command = {
   positionals: 'PATH…',
   details: [
     'Locks every image that the manifests name, each by its digest, and with --objects the objects too. Artefacts that are locked already\nstay locked.',
-    'A new digest for a locked artefact counts as opening it, so a second person must approve it (countersign approve FILE).',
+    'A new digest for a locked artefact counts as opening it, so a second person must approve it (countersign approve ID or FILE).',
   ].join('\n'),
   flags: {
     ...RELEASE,
@@ -70,7 +73,7 @@ export const unlock: Command = {
   summary: 'Opens artefacts of a locked release, for everybody or for some roles.',
   positionals: 'NAME…',
   details:
-    'NAME is an artefact as verify lock prints it. The change counts after another person has signed it with countersign approve FILE.',
+    'NAME is an artefact as verify lock prints it. The change counts after another person has signed it with countersign approve ID or FILE.',
   flags: {
     ...RELEASE,
     role: {
@@ -115,7 +118,7 @@ async function writeLock(
   }: { release: string; before: ReleaseLock | undefined; entries: readonly LockEntry[] },
 ): Promise<ExitCode> {
   const { environment, io } = context;
-  const { file, signed } = await signAndWrite(
+  const stored = await signAndStore(
     {
       kind: 'release-lock',
       subject: entries.map(({ name, digest }) => ({ name, digest })),
@@ -129,11 +132,13 @@ async function writeLock(
     },
     context,
   );
-  io.out(`${file}: ${signed.person} signs the lock of release ${shown(release)}\n${linesOf(entries)}`);
-  const isInForce = (await lockOf(context, release))?.id === signed.id;
+  io.out(
+    `${storedLabel(stored)}: ${oneLine(stored.signed.person)} signs the lock of release ${shown(release)}\n${linesOf(entries)}`,
+  );
+  const isInForce = (await lockOf(context, release))?.id === stored.signed.id;
   if (!isInForce)
     io.out(
-      `next: another person runs countersign approve ${file} --env ${environment.name}, because this opens an artefact\n`,
+      `next: another person runs countersign approve ${storedArguments(stored, context)}, because this opens an artefact\n`,
     );
   return 0;
 }
@@ -206,8 +211,7 @@ export const verifyLock: Command = {
   details:
     'Exit code: 0 the manifests keep to the locks; 1 a locked artefact has changed, or a lock does not verify.',
   flags: {
-    env: { value: 'NAME', help: 'the environment' },
-    project: STATEMENT_FLAGS['project'] ?? { help: '' },
+    ...READING_FLAGS,
     namespace: { value: 'NAME', help: 'namespace of objects that name none' },
   },
   run: runVerify,

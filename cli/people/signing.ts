@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps that all commands for signed statements share: find the Project and the environment, sign with a key or a login, and write the
-// file.
+// The steps that all commands for signed statements share: find the Project and the environment, ask, sign (signer.ts), and send the
+// statement to the server or write it to a file.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AttestError } from '../../attest/index.ts';
+import { codeOf, messageOf } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import {
   type AnySignedStatement,
+  type GatheredStatements,
   isSigned,
   readSigned,
+  type StatementFile,
   type StatementKind,
+  statementId,
 } from '../../engine/approvals/index.ts';
+import { readUnverifiedStatement } from '../../engine/approvals/unverified.ts';
 import { type Environment, environmentNamed } from '../../engine/config/project.ts';
+import { type ChangeSummary, ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { readSource } from '../../project/files/read.ts';
 import { findInstallation } from '../../project/installation.ts';
@@ -23,17 +29,29 @@ import { gatherFor, provedFile, statementsFolder, trustOf } from '../../project/
 import type { LoadedProject } from '../../project/project.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Flags } from '../args.ts';
+import { requireYes } from '../confirm.ts';
 import { UsageError } from '../exit.ts';
-import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
+import { PASSWORD_FLAG } from '../flags/signing.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import { signWithKey } from '../sign/key.ts';
-import { logIn } from './login.ts';
+import { readStatements, sendStatement } from '../server/changes.ts';
+import { hasServer, protectedEnvironment } from '../server/find.ts';
+import { SERVER_FLAGS } from '../server/flags.ts';
+import type { Server } from '../server/server.ts';
+import { sshKeyIn } from '../sign/ssh.ts';
+import { namesSigner, openStatementSigner, type StatementSigner } from './signer.ts';
 
 /** Flags of every command that signs. */
 export const STATEMENT_FLAGS: Flags = {
-  env: { value: 'NAME', help: 'environment that the statement is for' },
-  key: { value: 'FILE|URI', help: 'private key of a person in the Project, or URI of a key in a KMS' },
+  ...SERVER_FLAGS,
+  env: {
+    value: 'NAME',
+    help: 'environment that the statement is for (default with a server: the only one that fits)',
+  },
+  key: {
+    value: 'FILE|URI',
+    help: 'SSH key or private key of a person in the Project, or URI of a key in a KMS (default with a server: your SSH key, or else the login)',
+  },
   ...PASSWORD_FLAG,
   login: {
     value: 'browser|device',
@@ -46,26 +64,112 @@ export const STATEMENT_FLAGS: Flags = {
   },
   out: {
     value: 'FILE',
-    help: "file to write the statement to (default: a new file in the Project's folder of statements)",
+    help: "file to write the statement to (default: it goes to the server, or to the Project's folder of statements)",
   },
+  yes: { help: 'sign without the question, which is asked for an id and for your default key or login' },
 };
 
-export interface SigningContext {
+/** Flags of the commands that only read the statements of an environment. */
+export const READING_FLAGS: Flags = {
+  env: { value: 'NAME', help: 'the environment' },
+  project: STATEMENT_FLAGS['project'] ?? { help: '' },
+  ...SERVER_FLAGS,
+};
+
+/** A command with its Project, before an environment is chosen. */
+export interface ProjectContext {
   readonly found: LoadedProject;
-  readonly environment: Environment;
   readonly args: Args;
   readonly io: Io;
 }
 
-/** @throws {UsageError} if there is no Project, or if no environment is named */
-export function signingContext(args: Args, io: Io): SigningContext {
+export interface SigningContext extends ProjectContext {
+  readonly environment: Environment;
+  /** Whether statements go to the environment's server even if the Project has a folder for them. */
+  readonly prefersServer?: boolean;
+  /** Whether the argument is an id. The command has then shown its subject, and asks even if a flag names the signer. */
+  readonly isById?: true;
+}
+
+/** Undefined if there is no Project. */
+export function optionalProject(args: Args, io: Io): ProjectContext | undefined {
   const found = findProject(args.text('project'), openYamlReader(findInstallation().toolchain));
-  if (found === undefined)
-    throw new UsageError(
-      'there is no Project',
-      'create one with countersign init, or name one with --project FILE',
-    );
-  return { found, environment: environmentNamed(found.project, requiredFlag(args, 'env')), args, io };
+  return found && { found, args, io: askingOnce(io) };
+}
+
+/** @throws {UsageError} if there is no Project */
+export function projectContext(args: Args, io: Io): ProjectContext {
+  const context = optionalProject(args, io);
+  if (context !== undefined) return context;
+  throw new UsageError(
+    'there is no Project',
+    'create one with countersign init, or name one with --project FILE',
+  );
+}
+
+/** A locked key signs several requests and the statement, and its owner should type the passphrase once. */
+function askingOnce(io: Io): Io {
+  const { askPassword } = io;
+  if (askPassword === undefined) return io;
+  const answers = new Map<string, Promise<string | undefined>>();
+  return {
+    ...io,
+    askPassword: (question) => {
+      const answer = answers.get(question) ?? askPassword(question);
+      answers.set(question, answer);
+      return answer;
+    },
+  };
+}
+
+/** Adds the environment of `--env`. With a server or deployers, the only protected one is the default. @throws {UsageError} */
+export function withEnvironment(context: ProjectContext): SigningContext {
+  const { found, args } = context;
+  const environment =
+    !args.has('env') &&
+    (hasServer(found.project) || found.project.environments.some(({ deployers }) => deployers !== undefined))
+      ? protectedEnvironment(found, args)
+      : environmentNamed(found.project, requiredFlag(args, 'env'));
+  return { ...context, environment };
+}
+
+/** @throws {UsageError} if there is no Project, or if no environment is named */
+export const signingContext = (args: Args, io: Io): SigningContext =>
+  withEnvironment(projectContext(args, io));
+
+/** Makes the server the place of statements, unless a flag names the signer: such a command writes to the Project's folder if it has one. */
+export const preferringServer = (context: SigningContext): SigningContext => ({
+  ...context,
+  prefersServer: !namesSigner(context.args),
+});
+
+/** Whether the environment's statements are kept by its server. */
+const usesServer = ({ found, environment, prefersServer, isById }: SigningContext): boolean =>
+  hasServer(found.project, environment) &&
+  (isById ?? (prefersServer === true || statementsFolder(found) === undefined));
+
+/** Whether the person is asked before signing. They are not if they have named the signer, and the subject by files or flags. */
+export const asksFirst = ({ found, args, isById }: SigningContext): boolean =>
+  isById ?? (hasServer(found.project) && !namesSigner(args));
+
+/** Connects to the environment's server for one step, so that no connection stays open while a person reads. */
+export async function withServer<T>(
+  context: SigningContext,
+  use: (server: Server) => Promise<T>,
+): Promise<T> {
+  const { args } = context;
+  const key = args.text('key');
+  // Only SSH keys sign requests. With another key, the request carries the user's usual credential.
+  const own =
+    key === undefined || sshKeyIn(key) !== undefined
+      ? args
+      : { ...args, text: (name: string) => (name === 'key' ? undefined : args.text(name)) };
+  const server = await (await import('../server/open.ts')).openServer({ ...context, args: own });
+  try {
+    return await use(server);
+  } finally {
+    await server.close();
+  }
 }
 
 const UNITS_MS = { d: 86_400_000, h: 3_600_000, m: 60_000 } as const;
@@ -93,42 +197,106 @@ export const draftOptions = ({ found, environment, io }: SigningContext): DraftC
   now: io.now(),
 });
 
-export interface WrittenStatement {
-  readonly file: string;
+export interface StoredStatement {
   readonly signed: AnySignedStatement;
+  /** The argument that names it in other commands: its file, or its id if the server has it. */
+  readonly name: string;
+  readonly isSent: boolean;
+  /** The change that it is about, after the server has checked that change again. */
+  readonly change?: ChangeSummary | undefined;
+}
+
+interface SigningOptions {
+  /** The signer, if the command has needed it earlier. */
+  readonly signer?: StatementSigner;
+  /** May refuse the statement because of who signs it. */
+  readonly checkSigner?: Draft['checkSigner'];
+  /** The question, if the command has shown the subject itself. By default the fields of the statement are shown. */
+  readonly question?: string;
 }
 
 /**
- * Signs a statement with `--key` or `--login`, and writes it to `--out` or to the Project's folder of statements. It is written only if the
- * Project trusts this signer for it (`acceptSigned`), because it would not count otherwise.
- * `checkSigner` may refuse the statement because of who signed it, before anything is written.
+ * Signs a statement, and sends it to the server or writes it to `--out` or the Project's folder.
+ * Nothing is stored unless the Project trusts this signer for it (`acceptSigned`).
  * @throws {UsageError}
- * @throws {AttestError} KEY_* | LEDGER_UNAVAILABLE (the file cannot be written)
+ * @throws {AttestError} KEY_* | SERVER_* | LEDGER_UNAVAILABLE (the file cannot be written)
  * @throws {EngineError} RECORD_SHAPE | RECORD_TOO_LARGE
  */
-export async function signAndWrite<K extends StatementKind>(
+export async function signAndStore<K extends StatementKind>(
   draft: Draft<K>,
-  { found, args, io }: SigningContext,
-  checkSigner?: (signed: AnySignedStatement) => void,
-): Promise<WrittenStatement> {
+  context: SigningContext,
+  options: SigningOptions = {},
+): Promise<StoredStatement> {
+  const { found, environment, args, io } = context;
   const bytes = draftBytes(draft);
   const named = args.text('out');
+  const isSent = named === undefined && usesServer(context);
   // Checked before anybody is asked for a password or a login.
-  if (named === undefined) fileFor(draft.kind, found);
-  else refuseExisting(named);
-  const text = args.has('login') ? await logIn(bytes, { found, args, io }) : await signByKey(bytes, args, io);
-  const file = named ?? fileFor(signedName(draft.kind, text), found);
+  if (named !== undefined) refuseExisting(named);
+  else if (!isSent) fileFor(draft.kind, found);
+  const signer = options.signer ?? (await openStatementSigner(context));
+  if (asksFirst(context)) await ask(draft, context, { ...options, signer });
+  const text = await signer.sign(bytes);
+  const own = signedName(draft.kind, text);
+  const file = named ?? (isSent ? own : fileFor(own, found));
   refuseExisting(file);
   const signed = await acceptSigned(draft, { name: file, text }, { project: found.project, now: io.now() });
-  checkSigner?.(signed);
+  options.checkSigner?.(signed);
+  if (isSent)
+    try {
+      const { change } = await withServer(context, (server) => sendStatement(server, environment.name, text));
+      return { signed, name: shortId(signed.id), isSent, change };
+    } catch (error) {
+      // In an emergency the server may be what is broken.
+      if (draft.kind !== 'break-glass' || codeOf(error) === 'SERVER_REFUSED') throw error;
+      io.err(`warning: the server does not have the break-glass yet: ${oneLine(messageOf(error))}\n`);
+    }
   write(file, text, 0o644);
-  return { file, signed };
+  return { signed, name: file, isSent: false };
 }
 
-async function signByKey(bytes: Uint8Array, args: Args, io: Io): Promise<string> {
-  requiredFlag(args, 'key');
-  return signWithKey(bytes, keyRequest(args), io);
+/** Refuses a signer whose statement would not count, if the person is known already. Then shows the statement and waits for a yes. */
+async function ask<K extends StatementKind>(
+  { kind, subject, predicate, checkSigner: checkDraft }: Draft<K>,
+  context: SigningContext,
+  { signer: { person }, checkSigner, question }: SigningOptions & { readonly signer: StatementSigner },
+): Promise<void> {
+  if (person !== undefined)
+    for (const check of [checkDraft, checkSigner])
+      check?.({ person: person.name, groups: person.groups ?? [], how: 'key' });
+  if (question === undefined) {
+    const sets = subject.filter(({ name }) => name === 'set.txt').map(({ digest }) => shortId(digest.sha256));
+    context.io.out(fieldsText(kind, { ...(sets.length > 0 && { change: sets.join(', ') }), ...predicate }));
+  }
+  const as = person === undefined ? '' : ` as ${person.name}`;
+  await requireYes(oneLine(`${question ?? `sign this ${kind}`}${as}?`), 'nothing was signed', context);
 }
+
+/** A heading, and below it each field of a statement. */
+const fieldsText = (heading: string, fields: object): string =>
+  [
+    oneLine(heading),
+    ...Object.entries(fields).map(
+      ([name, value]) =>
+        `    ${oneLine(name)}: ${shown(typeof value === 'string' ? value : JSON.stringify(value))}`,
+    ),
+    '',
+  ].join('\n');
+
+/** A signed statement with its signer and each field. */
+export const statementText = ({ kind, person, id, statement }: AnySignedStatement): string =>
+  fieldsText(`${kind} of ${person}, sha256:${id}`, statement.predicate);
+
+/** The id of a change or a statement. */
+export const shortId = (digest: string): string => digest.slice(0, ID_DIGITS);
+
+/** Begins the line that reports a stored statement: its file, or its kind and id. */
+export const storedLabel = ({ signed, name, isSent }: StoredStatement): string =>
+  isSent ? `${signed.kind} ${name}` : oneLine(name);
+
+/** The arguments with which another person names a stored statement. */
+export const storedArguments = ({ name, isSent }: StoredStatement, { environment }: SigningContext): string =>
+  oneLine(isSent ? name : `${name} --env ${environment.name}`);
 
 function refuseExisting(file: string): void {
   if (existsSync(file))
@@ -165,14 +333,28 @@ export async function readVerifiedStatement(
   );
 }
 
-/** Reads the environment's statements: `signed` has all that verify, `standing` those in force, and `notes` explains the rest. */
-export const gatherStatements = ({
-  found,
-  environment,
-  args,
-  io,
-}: SigningContext): ReturnType<typeof gatherFor> =>
-  gatherFor({ found, environment, folders: args.list('approvals'), now: io.now() });
+/** The files that the environment's server keeps. They are verified like those of the Project's folder. */
+export const serverFiles = async (server: Server, { name }: Environment): Promise<readonly StatementFile[]> =>
+  (await readStatements(server, name)).map((bytes) => ({
+    name: `statement ${shortId(statementId(readUnverifiedStatement(bytes)?.payload ?? bytes))}`,
+    bytes,
+    isOwn: true,
+  }));
+
+/**
+ * Reads the environment's statements: `signed` has all that verify, `standing` those in force, and `notes` explains the rest.
+ * @param fetched the server's files, if the caller has them already
+ */
+export async function gatherStatements(
+  context: SigningContext,
+  fetched?: readonly StatementFile[],
+): Promise<GatheredStatements> {
+  const { found, environment, args, io } = context;
+  const files =
+    fetched ??
+    (usesServer(context) ? await withServer(context, (server) => serverFiles(server, environment)) : []);
+  return gatherFor({ found, environment, folders: args.list('approvals'), files, now: io.now() });
+}
 
 /** Quotes foreign text for one line of output. */
 export const shown = (text: string): string => oneLine(JSON.stringify(text));

@@ -13,7 +13,7 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { formatOf } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import { gatherStatements, STATEMENT_FLAGS, signingContext } from './signing.ts';
+import { gatherStatements, READING_FLAGS, signingContext } from './signing.ts';
 
 const SOON_MS = 14 * 86_400_000;
 
@@ -24,8 +24,7 @@ export const waivers: Command = {
   details:
     'DECISION is the output of check --format json. A waiver is unused if no DECISION used it, expiring in its last 14 days, and too broad if\nit covers every object of a kind in a namespace.',
   flags: {
-    env: { value: 'NAME', help: 'the environment' },
-    project: STATEMENT_FLAGS['project'] ?? { help: '' },
+    ...READING_FLAGS,
     approvals: {
       value: 'DIR',
       multiple: true,
@@ -74,7 +73,7 @@ export async function listWaivers(
   usesOf: (requested: readonly WaiverSince[]) => Promise<UseCounts | undefined>,
 ): Promise<ExitCode> {
   const format = formatOf(args, ['text', 'json']);
-  const context = signingContext(args, io);
+  const context = { ...signingContext(args, io), prefersServer: true };
   const { standing, signed, notes } = await gatherStatements(context);
   const { longestDays } = standing;
   const uses = await usesOf(waiversWithStart(standing.waivers, signed));

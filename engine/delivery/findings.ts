@@ -105,22 +105,42 @@ export function differenceFindings(
 
 /**
  * Adds to the first denial the command that shows who can approve. If a change bundle that has not arrived yet could lift the denial, it
- * also adds `sourcesAge`: a sentence that says when the webhook last read its record sources.
+ * also adds `sourcesAge`: a sentence that says when the webhook last read its record sources. With deployers or a server, it names `deploy`.
  */
 export function withNextSteps(
   findings: readonly DeliveryFinding[],
-  { name }: Environment,
+  { name, deployers }: Environment,
   sourcesAge: () => string,
+  hasServer = false,
 ): readonly DeliveryFinding[] {
   const first = findings.find(isDenial);
   if (first === undefined) return findings;
   const mayArrive = !['delivery.record', 'delivery.derived'].includes(first.rule);
-  const remedy = [
-    ...(first.remedy === undefined ? [] : [first.remedy]),
-    `to see who can approve, run: countersign approvers --env ${name}`,
-    ...(mayArrive ? [sourcesAge()] : []),
-  ].join('; ');
+  const steps =
+    hasServer || deployers !== undefined
+      ? deploySteps(first, name)
+      : [
+          first.remedy,
+          `to see who can approve, run: countersign approvers --env ${name}`,
+          mayArrive ? sourcesAge() : undefined,
+        ];
+  const remedy = steps.filter((step) => step !== undefined).join('; ');
   return findings.map((one) => (one === first ? { ...one, remedy } : one));
+}
+
+/** Advice about the single steps that `deploy` takes by itself. */
+const BY_HAND = /countersign (?:check|approve|rollback)\b/;
+
+function deploySteps(
+  { rule, remedy = '' }: DeliveryFinding,
+  environment: string,
+): readonly (string | undefined)[] {
+  const step = remedy.includes('countersign rollback')
+    ? 'to go back, run: countersign deploy --rollback'
+    : rule === 'delivery.delete'
+      ? 'to have it deleted, leave it out of the manifests and run: countersign deploy PATH'
+      : 'to have a change approved and applied, run: countersign deploy PATH';
+  return [remedy === '' || BY_HAND.test(remedy) ? undefined : remedy, `${step} --env ${environment}`];
 }
 
 const MILDER = { warn: 'warn', audit: 'skip' } as const;

@@ -39,6 +39,8 @@ export interface StandingRequest {
   readonly environment: Environment;
   /** Further folders of statements. A statement in them that fails verification is ignored and does not stop the check. */
   readonly folders: readonly string[];
+  /** Further statements, such as those that a server keeps. */
+  readonly files?: readonly StatementFile[];
   readonly now: Date;
   /** For a replay: revocations that were signed later are ignored, because nobody knew of them yet. */
   readonly knownUntil?: Date;
@@ -56,6 +58,7 @@ export async function gatherFor(request: StandingRequest): Promise<GatheredState
   const own = statementsFolder(found);
   const files = [
     ...(own === undefined ? [] : statementFiles(own, true)),
+    ...(request.files ?? []),
     ...folders
       .filter((folder) => resolve(folder) !== resolve(own ?? ''))
       .flatMap((folder) => statementFiles(folder, false)),

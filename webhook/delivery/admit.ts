@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitAtMost } from '../../base/async.ts';
 import type { Environment } from '../../engine/config/project.ts';
+import { serverFor } from '../../engine/config/server.ts';
 import { actorOf, recordedActor, type WriteRequest } from '../../engine/delivery/actor/index.ts';
 import { checkDelivery, deliveryContextOf } from '../../engine/delivery/check.ts';
 import type { Definitions } from '../../engine/delivery/compare/index.ts';
@@ -58,7 +59,12 @@ export const finalFindings = (
   context: WriteCheckContext,
 ) =>
   asEnforced(
-    withNextSteps(findings, situation.environment, context.sourcesAge),
+    withNextSteps(
+      findings,
+      situation.environment,
+      context.sourcesAge,
+      serverFor(context.protection.found.project, situation.environment) !== undefined,
+    ),
     situation.environment,
     situation.now,
   );

@@ -27,7 +27,7 @@ import {
   type SigningContext,
   STATEMENT_FLAGS,
   shown,
-  signAndWrite,
+  signAndStore,
   signingContext,
 } from '../signing.ts';
 import { FORGE_FLAGS, type ForgeChange, fetchForgeApprovals, forgeChangeFromFlags } from './forge.ts';
@@ -256,7 +256,7 @@ async function sign(
   { set, expires, ...job }: ImportRun & { readonly set: ShownSet; readonly expires: string },
 ): Promise<void> {
   const { change, context, out } = job;
-  const { file, signed } = await signAndWrite(
+  const { name: file, signed } = await signAndStore(
     {
       kind: 'approval',
       subject: [{ name: 'set.txt', digest: { sha256: set.digest } }],
@@ -299,7 +299,7 @@ async function revokeWithdrawn({ change, reading, context, out }: ImportRun): Pr
     if (imported === undefined || isRevoked === true || forgeChangeId(imported) !== source) continue;
     if (Date.parse(expires) <= io.now().getTime()) continue;
     if (imported.commit === reading.commit && stands.has(imported.approver.subject)) continue;
-    const { file } = await signAndWrite(
+    const { name: file } = await signAndStore(
       {
         kind: 'revocation',
         subject: [{ name: 'approval', digest: { sha256: id } }],

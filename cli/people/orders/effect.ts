@@ -5,7 +5,7 @@
 import { oneLine } from '../../../base/escape/log.ts';
 import { isProtected } from '../../../engine/config/delivery.ts';
 import { UsageError } from '../../exit.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext, StoredStatement } from '../signing.ts';
 
 /** @throws {UsageError} if the environment requires no record, because nothing reads the statement there */
 export function refuseUnprotected({ environment }: SigningContext, what: string): void {
@@ -17,8 +17,11 @@ export function refuseUnprotected({ environment }: SigningContext, what: string)
 }
 
 /** Says how a signed file reaches the webhook. A file on the signer's machine changes nothing in a cluster. */
-export function hintToPublish(file: string, { found, environment, io }: SigningContext): void {
+export function hintToPublish(
+  { name: file, isSent }: StoredStatement,
+  { found, environment, io }: SigningContext,
+): void {
   const [source] = found.project.recordSources ?? [];
-  if (!isProtected(environment) || source === undefined) return;
+  if (isSent || !isProtected(environment) || source === undefined) return;
   io.err(`hint: the webhook must read it: countersign publish ${oneLine(file)}\n`);
 }

@@ -28,12 +28,17 @@ const LEDGER_FLAGS = ['state', 'ledger', 'trust', 'from'];
 /**
  * A single argument that names no set is an earlier signer's file, and is copied. Otherwise the arguments name the sets. Without
  * arguments, the sets are those that the ledger shows in force in the lost cluster (`effectiveIn`).
+ * @param fetched the earlier signer's statement, if the argument is its id
  * @throws {UsageError} @throws {ClusterError} CLUSTER_*
  */
-export async function reinstatementProposal(context: SigningContext): Promise<ReinstatementProposal> {
+export async function reinstatementProposal(
+  context: SigningContext,
+  fetched?: AnySignedStatement,
+): Promise<ReinstatementProposal> {
   const { args, io } = context;
   const [first, more] = args.positionals;
-  if (first !== undefined && more === undefined && !namesSet(first)) return copyOf(first, context);
+  if (first !== undefined && more === undefined && (fetched !== undefined || !namesSet(first)))
+    return copyOf(first, fetched, context);
   if (first !== undefined) refuseIdle(args, LEDGER_FLAGS, 'the arguments name the sets');
   const until = parseEndTime('for', args.text('for') ?? '1d', io.now());
   if (Date.parse(until) - io.now().getTime() > REINSTATE_MOST_MS)
@@ -45,14 +50,18 @@ export async function reinstatementProposal(context: SigningContext): Promise<Re
   return { sets, clusterUid, until, reason: args.text('reason') };
 }
 
-async function copyOf(path: string, context: SigningContext): Promise<ReinstatementProposal> {
+async function copyOf(
+  path: string,
+  fetched: AnySignedStatement | undefined,
+  context: SigningContext,
+): Promise<ReinstatementProposal> {
   const { args, io } = context;
   refuseIdle(
     args,
     [...LEDGER_FLAGS, 'for', 'cluster-uid', 'kubeconfig', 'context'],
     'the statement names sets, cluster and end',
   );
-  const earlier = await readVerifiedStatement(path, context);
+  const earlier = fetched ?? (await readVerifiedStatement(path, context));
   if (earlier.kind !== 'reinstatement')
     throw new UsageError(
       `${JSON.stringify(path)} must be a reinstatement, but its kind is ${earlier.kind}`,

@@ -2,25 +2,31 @@
 // `countersign reinstate`: signs that sets which were approved earlier may be applied in a rebuilt cluster. Their own records no longer
 // allow that, so a quorum of people must sign.
 
-import { oneLine } from '../../../base/escape/log.ts';
 import {
   type AnySignedStatement,
+  isSignerAmong,
   missingSignatures,
+  namesAmong,
   reinstateRules,
   signersOf,
 } from '../../../engine/approvals/index.ts';
-import { isAmong } from '../../../engine/config/people.ts';
 import type { Args, Command } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { POSTGRES_FLAG } from '../../flags/ledger.ts';
 import type { Io } from '../../io.ts';
+import { idArgument, namedById } from '../ids/find.ts';
+import { namesSigner } from '../signer.ts';
 import {
+  asksFirst,
   gatherStatements,
+  projectContext,
   type SigningContext,
   STATEMENT_FLAGS,
   shown,
-  signAndWrite,
-  signingContext,
+  signAndStore,
+  storedArguments,
+  storedLabel,
+  withEnvironment,
 } from '../signing.ts';
 import { hintToPublish, refuseUnprotected } from './effect.ts';
 import { namedSetLine, setSubject } from './named.ts';
@@ -30,13 +36,14 @@ export const reinstate: Command = {
   name: 'reinstate',
   summary:
     'Allows approved sets to be applied in a rebuilt cluster, or after the ledger was lost. A quorum of people must sign.',
-  positionals: '[BUNDLE…|RECORD…|sha256:…|STATEMENT]',
+  positionals: '[BUNDLE…|RECORD…|sha256:…|STATEMENT|ID]',
   details: [
-    'Without arguments, the sets are those that the ledger knows to be in force. STATEMENT is the file of an earlier signer: this command then',
-    'signs the same sets, cluster and end. Without --key or --login nothing is signed.',
+    'Without arguments, the sets are those that the ledger knows to be in force. STATEMENT is the file of an earlier signer, and ID its id on the server: this command then',
+    'signs the same sets, cluster and end. Without a server, nothing is signed without --key or --login.',
     'The quorum is reinstate of the environment, or else its approvals with at least two people. countersign approvers shows who can sign.',
   ].join('\n'),
   flags: {
+    ...STATEMENT_FLAGS,
     for: {
       value: 'TIME',
       help: 'how long the sets may take to be applied: 12h, 2d, or an end time (default 1d, at most 7d)',
@@ -56,13 +63,19 @@ export const reinstate: Command = {
       help: 'trust file with the key of the webhook (default trust.json in the state folder)',
     },
     from: { value: 'UID', help: 'the lost cluster, if the ledger knows several' },
-    ...STATEMENT_FLAGS,
   },
   run,
 };
 
 async function run(args: Args, io: Io): Promise<ExitCode> {
-  const context = signingContext(args, io);
+  const project = projectContext(args, io);
+  // Here `sha256:…` always names a set.
+  const id =
+    args.positionals.length === 1 && !args.positionals[0]?.includes(':') ? idArgument(project) : undefined;
+  const named = id === undefined ? undefined : await namedById(id, project);
+  if (named !== undefined && 'change' in named)
+    throw new UsageError(`${id} is the id of a change`, `name it as sha256:${named.change.set}`);
+  const context = named?.context ?? withEnvironment(project);
   const { environment } = context;
   refuseUnprotected(context, 'a reinstatement');
   if (reinstateRules(environment).length === 0)
@@ -70,13 +83,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `the Project allows nobody to reinstate sets in ${JSON.stringify(environment.name)}`,
       'check and publish the changes again, or set reinstate: {from: […]} for the environment',
     );
-  const proposal = await reinstatementProposal(context);
+  const proposal = await reinstatementProposal(context, named?.statement);
   const { sets, clusterUid, until } = proposal;
   io.out(
     `reinstate in ${shown(environment.name)}, in the cluster with the uid ${clusterUid}, until ${until}:\n${sets.map(namedSetLine).join('')}`,
   );
   noteEnrolment(clusterUid, context);
-  if (args.has('key') || args.has('login')) return sign(proposal, context);
+  if (namesSigner(args) || asksFirst(context)) return sign(proposal, context);
   io.err('note: nothing is signed without --key or --login\n');
   return 0;
 }
@@ -99,9 +112,7 @@ async function sign(
 ): Promise<ExitCode> {
   const { environment, found, io } = context;
   const quorum = { environment, people: found.project.people ?? [] };
-  const may = quorum.people
-    .filter((one) => reinstateRules(environment).some(({ from }) => isAmong(one, from)))
-    .map(({ name }) => name);
+  const from = reinstateRules(environment).flatMap((rule) => rule.from);
   const known = [...(await gatherStatements(context)).signed, ...(earlier === undefined ? [] : [earlier])];
   const time = io.now().toISOString();
   const predicate = {
@@ -111,35 +122,41 @@ async function sign(
     until,
     ...(reason === undefined ? {} : { reason }),
   };
-  const { file, signed } = await signAndWrite(
+  const stored = await signAndStore(
     { kind: 'reinstatement', subject: sets.map(setSubject), predicate },
     context,
-    ({ person }) => {
-      if (!may.includes(person))
-        throw new UsageError(
-          `${person} may not reinstate sets in ${JSON.stringify(environment.name)}`,
-          `these may: ${may.join(', ')}`,
-        );
-      if (person === earlier?.person)
-        throw new UsageError(`${person} has already signed it`, 'another person must sign it');
+    {
+      question: 'reinstate these changes',
+      checkSigner: (signer) => {
+        const { person } = signer;
+        if (!isSignerAmong(signer, quorum.people, from))
+          throw new UsageError(
+            `${person} may not reinstate sets in ${JSON.stringify(environment.name)}`,
+            `these may: ${namesAmong(found.project, from).join(', ')}`,
+          );
+        if (person === earlier?.person)
+          throw new UsageError(`${person} has already signed it`, 'another person must sign it');
+      },
     },
   );
-  const signers = signersWith(signed, known);
+  const signers = signersWith(stored.signed, known);
   const lacking = missingSignatures(signers, quorum).map(
     ({ count, from }) => `${count} more of ${from.join(', ')}`,
   );
   const state = lacking.length === 0 ? 'the quorum is complete' : `${lacking.join(' and ')} must sign`;
-  io.out(`${file}: signed by ${signers.join(', ')}; ${state}\n`);
+  io.out(
+    `${storedLabel(stored)}: signed by ${[...new Set(signers.map(({ person }) => person))].sort().join(', ')}; ${state}\n`,
+  );
   if (lacking.length > 0)
     io.err(
-      `hint: the next person runs: countersign reinstate ${oneLine(file)} --env ${environment.name} --key FILE\n`,
+      `hint: the next person runs: countersign reinstate ${storedArguments(stored, context)}${stored.isSent ? '' : ' --key FILE'}\n`,
     );
-  hintToPublish(file, context);
+  hintToPublish(stored, context);
   return 0;
 }
 
 /** The people whose reinstatements count towards one quorum with `own`: same sets, same cluster, and still valid. */
-const signersWith = (own: AnySignedStatement, known: readonly AnySignedStatement[]): readonly string[] =>
-  own.kind === 'reinstatement'
-    ? [...new Set(signersOf(own, [...known, own]).map(({ person }) => person))].sort()
-    : [];
+const signersWith = (
+  own: AnySignedStatement,
+  known: readonly AnySignedStatement[],
+): readonly AnySignedStatement[] => (own.kind === 'reinstatement' ? signersOf(own, [...known, own]) : []);

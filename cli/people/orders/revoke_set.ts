@@ -1,27 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // `countersign revoke` for a set of objects: signs that its records and approvals no longer count, so that the webhook denies it.
+import { oneLine } from '../../../base/escape/log.ts';
+import { setRevocationDraft } from '../../../project/people/drafts.ts';
+import type { ExitCode } from '../../exit.ts';
 import { requiredFlag } from '../../flags/values.ts';
-import { type SigningContext, shown, signAndWrite } from '../signing.ts';
+import { draftOptions, type SigningContext, shortId, shown, signAndStore, storedLabel } from '../signing.ts';
 import { hintToPublish } from './effect.ts';
-import { namedSetLine, setNamed, setSubject } from './named.ts';
+import { type NamedSet, namedSetLine } from './named.ts';
 
-/** `text` names a change bundle, a record or a digest. The record need not verify, because a revocation only restricts. */
-export async function revokeSet(text: string, context: SigningContext): Promise<void> {
+/** The record of the set need not verify, because a revocation only restricts. */
+export async function revokeSet(set: NamedSet, context: SigningContext): Promise<ExitCode> {
   const { args, environment, io } = context;
-  const set = setNamed(text, context);
-  const predicate = {
-    environment: environment.name,
-    reason: requiredFlag(args, 'reason'),
-    time: io.now().toISOString(),
-    ...(set.record === undefined ? {} : { record: { sha256: set.record } }),
-  };
-  const { file, signed } = await signAndWrite(
-    { kind: 'set-revocation', subject: [setSubject(set)], predicate },
+  const stored = await signAndStore(
+    setRevocationDraft(
+      { set: set.digest, record: set.record, reason: requiredFlag(args, 'reason') },
+      draftOptions(context),
+    ),
     context,
+    context.isById && { question: `revoke change ${shortId(set.digest)} for ever` },
   );
   io.out(
-    `${file}: ${signed.person} revokes this set in ${shown(environment.name)}, with its records and approvals\n${namedSetLine(set)}`,
+    `${storedLabel(stored)}: ${oneLine(stored.signed.person)} revokes this set in ${shown(environment.name)}, with its records and approvals\n${namedSetLine(set)}`,
   );
   io.err('note: objects that already run are not removed; apply another approved change, or roll back\n');
-  hintToPublish(file, context);
+  if (stored.isSent)
+    io.out('next: if it runs, a deployer runs countersign deploy --rollback, or deploys another change\n');
+  hintToPublish(stored, context);
+  return 0;
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // `countersign rollback`: signs that the webhook may admit an earlier approved set again, without new approvals.
+import { oneLine } from '../../../base/escape/log.ts';
 import { durationMs } from '../../../engine/config/delivery.ts';
 import { startSeconds } from '../../../engine/config/project.ts';
 import { type Args, type Command, onlyArgument } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
-import { STATEMENT_FLAGS, shown, signAndWrite, signingContext } from '../signing.ts';
+import { STATEMENT_FLAGS, shown, signAndStore, signingContext, storedLabel } from '../signing.ts';
 import { hintToPublish, refuseUnprotected } from './effect.ts';
 import { approvedSetNamed, namedSetLine, setSubject } from './named.ts';
 
@@ -15,15 +16,18 @@ export const rollback: Command = {
     'Allows an environment to return to a set that was in force there before. One signature is enough.',
   positionals: 'BUNDLE|RECORD|sha256:…',
   details: [
-    'BUNDLE is a change bundle.',
-    'This command applies nothing. Publish the statement, then apply the old objects within startWithin of the environment. The set must have',
+    'BUNDLE is a change bundle. For a change of countersign deploy, countersign deploy --rollback does all steps.',
+    'This command applies nothing. Publish the statement unless it was sent to the server, then apply the old objects within startWithin of the environment. The set must have',
     'ended within rollback.within, must still be in a record source, and must not be revoked.',
     'The key or login must be trusted for approval, break-glass or record in the environment.',
   ].join('\n'),
   flags: {
     reason: { value: 'TEXT', help: 'why the environment goes back' },
     ...STATEMENT_FLAGS,
-    key: { value: 'FILE|URI', help: 'private key of a person or of a pipeline, or URI of a key in a KMS' },
+    key: {
+      value: 'FILE|URI',
+      help: 'private key of a person or of a pipeline, or URI of a key in a KMS (default with a server: your SSH key, or else the login)',
+    },
   },
   run,
 };
@@ -51,13 +55,10 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     until,
     ...(reason === undefined ? {} : { reason }),
   };
-  const { file, signed } = await signAndWrite(
-    { kind: 'rollback', subject: [setSubject(set)], predicate },
-    context,
-  );
+  const stored = await signAndStore({ kind: 'rollback', subject: [setSubject(set)], predicate }, context);
   io.out(
-    `${file}: ${signed.person} allows ${shown(environment.name)} to return to this set, until ${until}\n${namedSetLine(set)}`,
+    `${storedLabel(stored)}: ${oneLine(stored.signed.person)} allows ${shown(environment.name)} to return to this set, until ${until}\n${namedSetLine(set)}`,
   );
-  hintToPublish(file, context);
+  hintToPublish(stored, context);
   return 0;
 }

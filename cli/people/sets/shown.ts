@@ -19,6 +19,7 @@ import { VERSION_2_FLAGS } from './version.ts';
 
 /** Flags that name a set, compare it and sign for it. */
 export const SET_FLAGS: Flags = {
+  all: { help: 'with an id: show every line of long new objects, and the content of deleted ones' },
   previous: {
     value: 'SET.txt',
     help: "listing of an earlier set, to show what is new, changed or gone (default: what the Project's ledger allowed last)",
@@ -31,6 +32,23 @@ export const SET_FLAGS: Flags = {
   crds: SCHEMA_FLAGS.crds,
   ...withTopic('charts, overlays and GitOps sources', RENDER_FLAGS),
 };
+
+/** Refuses these flags, because they have no effect on `what`. @throws {UsageError} */
+export function refuseFlags(args: Args, flags: readonly string[], what: string): void {
+  const idle = flags.find((flag) => args.has(flag));
+  if (idle !== undefined) throw new UsageError(`--${idle} has no effect on ${what}`, 'leave it out');
+}
+
+/** Refuses further arguments, the flags that are about manifests, and the flags in `more`. @throws {UsageError} */
+export function refuseBesideId(args: Args, what: string, more: readonly string[] = []): void {
+  const [, second] = args.positionals;
+  if (second !== undefined)
+    throw new UsageError(`unexpected argument ${JSON.stringify(second)}`, 'name one id at a time');
+  const ofFiles = Object.keys(SET_FLAGS).filter(
+    (flag) => flag !== 'all' && !Object.hasOwn(STATEMENT_FLAGS, flag),
+  );
+  refuseFlags(args, [...ofFiles, ...more], what);
+}
 
 /** The record or statement that the arguments name. Undefined if they name manifests. @throws {UsageError} */
 export function singleFile(

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+// Says what a change still needs after a signature.
+import { oneLine } from '../../../base/escape/log.ts';
+import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
+import type { Io } from '../../io.ts';
+import { type StoredStatement, shortId } from '../signing.ts';
+
+/** The state of a change after a signature: who is still missing and what they run, or that it is released. */
+export function progressText({ set, state, note, approvals }: ChangeSummary): string {
+  const id = shortId(set);
+  const open = approvals.filter(({ count, approvedBy }) => approvedBy.length < count);
+  const missing = open.map(({ role, count, approvedBy, missing: people }) => {
+    const as = approvals.length > 1 ? ` as ${JSON.stringify(role)}` : '';
+    return `${count - approvedBy.length} more of ${people.join(', ') || 'nobody'}${as}`;
+  });
+  const lines =
+    state === 'released'
+      ? [`change ${id} is released: a waiting countersign deploy applies it now`]
+      : state === 'waiting' && missing.length > 0
+        ? [`change ${id} waits for ${missing.join(' and ')}`, `next: they run countersign approve ${id}`]
+        : [`change ${id} is ${state}: ${note}`];
+  return `${lines.map(oneLine).join('\n')}\n`;
+}
+
+/** Prints the state of the change that a statement is about, if the server has named one. */
+export function reportChange({ change }: StoredStatement, io: Io): void {
+  if (change !== undefined) io.out(progressText(change));
+}
