@@ -2,9 +2,9 @@
 // The table of all commands, from which the CLI dispatches and builds its overview and shell completion.
 import type { CommandEntry } from './args.ts';
 
-/** The headings of the overview, in order. Each command belongs to one of these tasks. */
+/** The headings of the overview, in order. Each command belongs to one of these tasks. `--help` shows only the first. */
 export const TASKS = {
-  start: 'start here',
+  start: 'everyday commands',
   clusters: 'charts and clusters',
   people: 'approvals, waivers and locks',
   records: 'records and their proofs',
@@ -15,20 +15,40 @@ export const TASKS = {
 
 /** Every command by its name, in the order of the overview. Only the command that runs is loaded. */
 export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>> = {
-  init: {
-    task: 'start',
-    summary: 'create a Project, a key and a ledger',
-    load: async () => (await import('./init/init.ts')).init,
-  },
   check: {
     task: 'start',
     summary: 'check manifests against policies',
     load: async () => (await import('./check/check.ts')).check,
   },
+  protect: {
+    task: 'start',
+    summary: 'require approvals for changes to a namespace',
+    load: async () => (await import('./protect/protect.ts')).protect,
+  },
+  approve: {
+    task: 'start',
+    summary: 'approve a change, or list what waits for you',
+    load: async () => (await import('./people/approve.ts')).approve,
+  },
+  status: {
+    task: 'start',
+    summary: 'show what runs, waits and needs attention',
+    load: async () => (await import('./status/status.ts')).status,
+  },
   explain: {
     task: 'start',
     summary: 'explain a rule, or why a change was denied',
     load: async () => (await import('./explain/explain.ts')).explain,
+  },
+  'verify record': {
+    task: 'start',
+    summary: 'check a signed record offline',
+    load: async () => (await import('./verify/record.ts')).verifyRecordCommand,
+  },
+  init: {
+    task: 'start',
+    summary: 'create a Project, a key and a ledger',
+    load: async () => (await import('./init/init.ts')).init,
   },
   demo: {
     task: 'start',
@@ -70,20 +90,10 @@ export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>
     summary: 'examine the webhook and what it depends on',
     load: async () => (await import('./doctor/doctor.ts')).doctor,
   },
-  status: {
-    task: 'clusters',
-    summary: 'show what runs, waits and needs attention',
-    load: async () => (await import('./status/status.ts')).status,
-  },
   rollout: {
     task: 'clusters',
     summary: 'show by team what deny would refuse',
     load: async () => (await import('./rollout/rollout.ts')).rollout,
-  },
-  approve: {
-    task: 'people',
-    summary: 'approve a change, a waiver or a lock',
-    load: async () => (await import('./people/approve.ts')).approve,
   },
   reject: {
     task: 'people',
@@ -209,11 +219,6 @@ export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>
     task: 'records',
     summary: 'write the log as files for a web server',
     load: async () => (await import('./records/checkpoints/tiles.ts')).recordsTiles,
-  },
-  'verify record': {
-    task: 'records',
-    summary: 'check a signed record offline',
-    load: async () => (await import('./verify/record.ts')).verifyRecordCommand,
   },
   'verify change': {
     task: 'records',

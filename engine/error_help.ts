@@ -237,15 +237,15 @@ export const CLAIM_HELP = {
 export const FINDING_HELP = {
   'approval.missing': {
     cause: 'Required approvals of exactly these objects are missing.',
-    fix: 'Ask a person with the role to run `countersign approve PATH --env NAME --key FILE`. Requesters and authors do not count.',
+    fix: 'Run `countersign deploy`, which asks the approvers. Without a server, ask a person with the role to run `countersign approve PATH --env NAME --key FILE`. Requesters and authors do not count.',
   },
   'approval.rejected': {
     cause: 'An approver has rejected exactly these objects.',
-    fix: 'Change the objects, or ask that person to run `countersign revoke REJECTION --reason TEXT --env NAME --key FILE`. Approvals, waivers and break-glass do not lift a rejection.',
+    fix: 'Change the objects, or ask that person to run `countersign revoke ID --reason TEXT`, or without a server `countersign revoke REJECTION --reason TEXT --env NAME --key FILE`. Approvals, waivers and break-glass do not lift a rejection.',
   },
   'approval.requester': {
     cause: 'The requester is unverified, and so could also be the approver.',
-    fix: "Sign with a person's key (`--record FILE --key FILE`), or set `requester: asserted` for the environment.",
+    fix: "Run `countersign deploy`. Without a server, sign with a person's key (`--record FILE --key FILE`), or set `requester: asserted` for the environment.",
   },
   'environment.namespace': {
     cause: "The object's namespace does not belong to this environment.",
@@ -261,7 +261,7 @@ export const FINDING_HELP = {
   },
   'lock.role': {
     cause: 'Changing this locked image or object requires a role.',
-    fix: 'Ask a person with that role to run `countersign approve PATH --env NAME --key FILE`.',
+    fix: 'Ask a person with that role to run `countersign approve ID`, or without a server `countersign approve PATH --env NAME --key FILE`.',
   },
   'manifest.encrypted': {
     cause: 'SOPS encrypted the file, so rules cannot evaluate its values.',
@@ -348,7 +348,7 @@ export const ADMISSION_HELP = {
   },
   'delivery.candidates': {
     cause: 'The environment requires a record, and none lists this object.',
-    fix: 'Approve, check and publish the change: docs/start/protected-environment.md. `countersign approvers --env NAME` lists the approvers.',
+    fix: 'Run `countersign deploy PATH`, or without a server approve, check and publish the change: docs/start/protected-environment.md. `countersign approvers --env NAME` lists the approvers.',
   },
   'delivery.record': {
     cause: "The object's record fails verification, or its set is not in force and may not start.",

@@ -7,7 +7,7 @@ import { type RedirectParameters, readRedirect } from '../../attest/login/index.
 import { codeOf } from '../../base/error.ts';
 
 /** The port is fixed, because many providers compare the whole URI with the registered one. */
-const DEFAULT_URI = 'http://127.0.0.1:18250/callback';
+export const DEFAULT_URI = 'http://127.0.0.1:18250/callback';
 const BROWSER_MS = 5 * 60_000;
 
 /** An address on this machine that waits for the browser. */

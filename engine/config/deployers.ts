@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `deployers` of an environment: who may ask a server for a change.
 import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
-import { isAmong, type Person } from './people.ts';
+import { isAmong, type Person, providerGroups } from './people.ts';
 import type { Project } from './project.ts';
+import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
 
 /** A person or a group, or the jobs of a project in GitLab or GitHub. `issuer` is a name under `issuers`. */
@@ -38,3 +39,31 @@ export function mayDeploy(
 /** The people and groups in a list of deployers. */
 export const peopleAmong = (deployers: readonly Deployer[] = []): readonly string[] =>
   deployers.filter((one) => typeof one === 'string');
+
+type StatedDeployers = Partial<Pick<Project, 'environments' | 'people' | 'issuers' | 'login'>>;
+
+/** Finds deployers that the Project does not declare. A misspelt name would lock its owner out. */
+export function deployerFaults({
+  environments = [],
+  people = [],
+  issuers = [],
+  login,
+}: StatedDeployers): readonly SchemaFault[] {
+  const faultOf = (one: Deployer): string | undefined => {
+    if (typeof one === 'string')
+      return providerGroups(login).includes(one) || people.some((person) => isAmong(person, [one]))
+        ? undefined
+        : `${JSON.stringify(one)} is neither a person nor a group under people`;
+    const issuer = issuers.find(({ name }) => name === one.issuer);
+    if (issuer === undefined) return `issuer ${JSON.stringify(one.issuer)} is not declared`;
+    return issuer.kind === 'generic'
+      ? `issuer ${JSON.stringify(one.issuer)} must be of kind gitlab or github to name a project`
+      : undefined;
+  };
+  return environments.flatMap(({ deployers = [] }, index) =>
+    deployers.flatMap((one, at) => {
+      const message = faultOf(one);
+      return message === undefined ? [] : [{ message, pointer: `/environments/${index}/deployers/${at}` }];
+    }),
+  );
+}

@@ -30,7 +30,10 @@ export function jobUserOf(token: JsonObject): JobUser | undefined {
 }
 
 /** The issuers under which identities state this user's number. GitHub's jobs have an issuer of their own, but carry GitHub's numbers. */
-function accountIssuers({ forges = [] }: Project, { issuer, isGitHub }: JobUser): readonly string[] {
+export function accountIssuers(
+  { forges = [] }: Pick<Project, 'forges'>,
+  { issuer, isGitHub }: Pick<JobUser, 'issuer' | 'isGitHub'>,
+): readonly string[] {
   const host = URL.parse(issuer)
     ?.host.replace(/^token\.actions\.githubusercontent\.com$/, 'github.com')
     .replace(/^token\.actions\.(?=[^.]+\.ghe\.com$)/, '');

@@ -208,7 +208,7 @@ function refuseAmbiguous(stated: ProjectDocument, source: Source, document: Docu
 }
 
 /** Finds an environment by name. @throws {EngineError} ENVIRONMENT_UNKNOWN with the names of all environments */
-export function environmentNamed(project: Project, name: string): Environment {
+export function environmentNamed(project: Pick<Project, 'environments'>, name: string): Environment {
   const found = project.environments.find((environment) => environment.name === name);
   if (found !== undefined) return found;
   const known = project.environments.map((environment) => environment.name).join(', ');

@@ -2,6 +2,7 @@
 // The key `server` of the Project, which `install` writes: how commands reach the server of a cluster, and the keys that prove it.
 import type { JsonValue } from '../manifest/index.ts';
 import type { Project } from './project.ts';
+import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
 
 /** The server of one cluster. It has a `url`, a `service`, or both. */
@@ -59,4 +60,19 @@ export function withServers(project: Project): Project {
     webhookKeys: [...webhookKeys, ...keys.map(({ name }) => name)],
     recordSources: [...recordSources, { ledger: 'own' }],
   };
+}
+
+/** Finds a server without an address, and a second server for one cluster. */
+export function serverFaults(stated: Servers): readonly SchemaFault[] {
+  return serversOf(stated).flatMap(({ cluster, url, service }, index, all) => {
+    const pointer = Array.isArray(stated.server) ? `/server/${index}` : '/server';
+    const twice =
+      cluster === undefined
+        ? 'only one server may be without a cluster'
+        : `cluster ${JSON.stringify(cluster)} already has a server`;
+    return [
+      ...(all.findIndex((one) => one.cluster === cluster) < index ? [twice] : []),
+      ...(url === undefined && service === undefined ? ['a server requires url or service'] : []),
+    ].map((message) => ({ message, pointer }));
+  });
 }

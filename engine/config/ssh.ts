@@ -85,14 +85,16 @@ export function sshFaults({ people = [], trust }: PeopleSettings): readonly Sche
   const listed = people.flatMap(({ name: owner, ssh = [] }, index) =>
     ssh.map((line, at) => ({ line, owner, pointer: `/people/${index}/ssh/${at}`, mayRepeat: false })),
   );
-  const owners = new Map<string, string>();
+  const owners = new Map<string, { readonly owner: string; readonly mayRepeat: boolean }>();
   return [...trusted, ...listed].flatMap(({ line, owner, pointer, mayRepeat }) => {
     try {
       const { fingerprint } = parseSshKey(line);
       const earlier = owners.get(fingerprint);
-      owners.set(fingerprint, earlier ?? owner);
-      if (earlier === undefined || (mayRepeat && earlier === owner)) return [];
-      return [{ message: `SSH key ${fingerprint} already belongs to ${JSON.stringify(earlier)}`, pointer }];
+      owners.set(fingerprint, { owner: earlier?.owner ?? owner, mayRepeat });
+      if (earlier === undefined || (earlier.mayRepeat && earlier.owner === owner)) return [];
+      return [
+        { message: `SSH key ${fingerprint} already belongs to ${JSON.stringify(earlier.owner)}`, pointer },
+      ];
     } catch (error) {
       return [{ message: messageOf(error), pointer }];
     }

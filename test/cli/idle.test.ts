@@ -284,6 +284,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'verify change': 'project env cluster at approvals no-policies format',
   wait: 'env project cluster timeout grace format server trust flux argo-cd ready',
   demo: 'keep projects no-open',
+  protect: 'approvers need deployers env refresh-keys project',
   adopt: 'env project out namespaces without kubeconfig context cluster',
   'verify report': 'trust unsigned',
   'verify delivery': 'trust project env at format',
