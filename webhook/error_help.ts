@@ -72,6 +72,15 @@ export const WEBHOOK_HELP = {
     cause: 'Server and caller computed different digests. Nothing was signed.',
     fix: 'Use the same Countersign version and `customKinds` on both sides.',
   },
+  CHANGE_UNKNOWN: {
+    cause: 'The server has no change with this id, or the id has fewer than 12 digits.',
+    fix: 'Run `countersign approve` to list the changes that wait.',
+  },
+  CHANGE_REFUSED: {
+    cause:
+      'An id is ambiguous, a signed statement would not count, or a rollback is not possible. Nothing was stored.',
+    fix: 'The message gives the reason. `countersign approvers` shows who can sign what.',
+  },
   SERVER_BUSY: {
     cause: 'The server is starting, stopping or running too many checks.',
     fix: 'Retry after some seconds.',

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `countersign explain ID`: the ways to let a denied change through. Approvals, waivers and break-glass are each listed with the people
 // who may sign and the commands to run.
+
 import { join, relative } from 'node:path';
 import { commandLine } from '../../base/escape/shell.ts';
 import { isWaivable, lengthFault } from '../../engine/approvals/index.ts';
+import { areEnough, namesAmong } from '../../engine/approvals/signatories.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import type { Severity } from '../../engine/index.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { statementsFolder } from '../../project/people/standing.ts';
 import type { LoadedProject } from '../../project/project.ts';
-import { namesAmong, orList, peopleWhoCanSign } from './people.ts';
+import { orList, peopleWhoCanSign } from './people.ts';
 
 /** A denied change, and the values for the commands that are printed. */
 export interface DeniedChange {
@@ -76,7 +78,9 @@ function pairOf(
   const ordered = [...requesters].sort((a, b) => Number(b === requester) - Number(a === requester));
   return ordered
     .flatMap((applicant) =>
-      approvers.filter((one) => one !== applicant).map((one) => [applicant, one] as const),
+      approvers
+        .filter((one) => one !== applicant || areEnough([one], 2))
+        .map((one) => [applicant, one] as const),
     )
     .at(0);
 }
@@ -95,7 +99,14 @@ function waiverCommands(
   if (days === undefined) return `The Project allows no waiver of ${severity} findings, such as ${rule}.`;
   const file = waiverFile(rule, object, denied);
   const target = ['--env', environment.name, ...project];
-  const why = ['--reason', 'REASON', '--ticket', decision.change?.id ?? 'TICKET', '--expires', `${days}d`];
+  const why = [
+    '--reason',
+    'REASON',
+    '--ticket',
+    decision.change?.ticket ?? decision.change?.id ?? 'TICKET',
+    '--expires',
+    `${days}d`,
+  ];
   const waive = ['countersign', 'waive', rule, '--object', object, ...why, '--out', file];
   return fence([
     commandLine([...waive, ...target, ...signingOf(applicant)]),

@@ -10,6 +10,7 @@ import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.
 import type { Claims } from '../policy/input.ts';
 import type { SetHeading } from '../record/listing.ts';
 import type { RecordedProof, TrustLevel, Unrepeatable } from '../record/predicate.ts';
+import type { Purpose } from '../record/purpose.ts';
 import type { ObjectSet } from '../record/set.ts';
 import type { RecordedBinding } from './binding.ts';
 import type { Decision, Operation, Phase } from './decide/decision.ts';
@@ -115,6 +116,8 @@ export interface Evaluation {
   readonly application?: string;
   /** The commit or version that a checked set was made from. */
   readonly revision?: Revision;
+  /** What the requester has said about a checked set. */
+  readonly purpose?: Purpose;
   /** For an allow: the latest time at which the set may be applied for the first time. RFC 3339 in UTC. */
   readonly startBy?: string;
   /** Returns the inputs that are stored beside the record, so that `replay` can evaluate them again. Absent if inputs are not stored. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds the application and the revision (`check --application`, `--revision`) to an evaluation, so that its record names them.
 import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
+import type { Purpose } from '../record/purpose.ts';
 import type { Evaluation, Revision } from './change.ts';
 
 export const APPLICATION = /^[A-Za-z0-9][\w./-]{0,127}$/;
@@ -15,6 +16,7 @@ export interface ChangeMetadata {
   readonly checkout?: string;
   /** Set if a change bundle is wanted. */
   readonly bundle?: true;
+  readonly purpose?: Purpose;
 }
 
 /**
@@ -35,7 +37,13 @@ export function withChangeMetadata(evaluation: Evaluation, stated: ChangeMetadat
           id,
           trust: id === verified ? 'verified' : 'asserted',
         };
-  return { ...evaluation, ...(application !== undefined && { application }), ...(revision && { revision }) };
+  const { purpose } = stated;
+  return {
+    ...evaluation,
+    ...(application !== undefined && { application }),
+    ...(revision && { revision }),
+    ...(purpose && { purpose }),
+  };
 }
 
 /** The commit that a verified id token names (`norm.sha`). */

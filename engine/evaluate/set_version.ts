@@ -19,6 +19,8 @@ export interface SetVersionOptions {
   readonly isRequired: boolean;
   /** Only a server that knows the sets in force has this: the ids of the objects that a set would remove. Version 2 is then the default. */
   readonly removalsOf?: ((set: ObjectSet) => readonly string[]) | undefined;
+  /** Whether the set keeps the caller's own commit, whatever revisions people have approved. */
+  readonly isExact?: boolean;
   readonly time: Date;
 }
 
@@ -46,7 +48,7 @@ export function withSetVersion(
   const approved = outlines.filter((one) => one.objects.sha256 === objects).map(({ revision }) => revision);
   const revisions =
     stated.revision === undefined
-      ? [verifiedCommit(change.oidc) ?? stated.checkout, ...approved]
+      ? [verifiedCommit(change.oidc) ?? stated.checkout, ...(options.isExact ? [] : approved)]
       : [stated.revision];
   const seconds = [...new Set(revisions)].map((revision) => secondVersion(first, revision, options));
   const isFirstDefault = removalsOf === undefined && approved.length === 0;

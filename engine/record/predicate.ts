@@ -22,6 +22,7 @@ import {
   type SmallSet,
   writeListing,
 } from './listing.ts';
+import type { Purpose } from './purpose.ts';
 
 /** The predicate type of a decision record. An allow and a deny have the same type, so a verified record is not always an allow. */
 export const DECISION_PREDICATE_TYPE = 'https://countersign.dev/attestation/deployment-decision/v1';
@@ -183,13 +184,13 @@ export interface DecisionPredicate {
     }[];
     readonly excluded: readonly { readonly person: string; readonly why: string }[];
   };
-  /** The commit or version that the set was made from. */
-  readonly change?: {
-    readonly system: string;
-    readonly id: string;
+  /** The commit or version that the set was made from (`id`), and what the requester of `deploy` has said about it. */
+  readonly change?: Purpose & {
+    readonly system?: string;
+    readonly id?: string;
     readonly state?: string;
     readonly fetchedAt?: string;
-    readonly trust: TrustLevel;
+    readonly trust?: TrustLevel;
   };
   readonly evidence?: readonly (RecordedStatement | RecordedToken)[];
   readonly omittedEvidence?: readonly { readonly predicateType: string; readonly count: number }[];

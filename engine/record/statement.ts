@@ -186,11 +186,7 @@ function predicateOf(
     approvalRule: approvalOf(evaluation),
     approversDigest: binding?.approversDigest === undefined ? undefined : sha256(binding.approversDigest),
     basis: decision.basis ?? 'policy',
-    change: evaluation.revision && {
-      id: evaluation.revision.id,
-      system: evaluation.revision.system,
-      trust: evaluation.revision.trust,
-    },
+    change: changePart(evaluation),
     contextDigest: sha256(decision.contextDigest),
     enforce: evaluation.enforce,
     enforced: decision.enforced,
@@ -274,6 +270,19 @@ const enginePart = (engine: EngineIdentity): unknown => ({
   opa: engine.opa,
   version: engine.version,
 });
+
+function changePart({ revision, purpose }: Evaluation): unknown {
+  const { links, reason, ticket } = purpose ?? {};
+  if ((revision ?? links ?? reason ?? ticket) === undefined) return undefined;
+  return {
+    id: revision?.id,
+    links: links && { commit: links.commit, mergeRequest: links.mergeRequest, pipeline: links.pipeline },
+    reason,
+    system: revision?.system,
+    ticket,
+    trust: revision?.trust,
+  };
+}
 
 const policyPart = ({ name, revision, digest, sources, content }: PolicyReference): unknown => ({
   content: content === undefined ? undefined : sha256(content),

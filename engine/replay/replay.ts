@@ -90,7 +90,10 @@ function withRecordedFields(
     // A server leaves the binding out of its records for earlier versions.
     ...(settingsDigest && binding && { binding }),
     ...(application !== undefined && { application }),
-    ...(change && { revision: change }),
+    ...(change?.id !== undefined &&
+      change.system !== undefined &&
+      change.trust && { revision: { id: change.id, system: change.system, trust: change.trust } }),
+    ...(change && { purpose: change }),
   };
 }
 

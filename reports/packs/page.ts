@@ -73,10 +73,10 @@ export function sampledChangePage(
     ...(decision.approval === undefined
       ? []
       : [`- approved by the record sha256:${decision.approval.sha256}`]),
-    ...(decision.change === undefined
+    ...(decision.change?.id === undefined
       ? []
       : [
-          `- ticket: ${code(decision.change.id)} of ${code(decision.change.system)} (${decision.change.trust})`,
+          `- ticket: ${code(decision.change.id)} of ${code(decision.change.system ?? '')} (${decision.change.trust})`,
         ]),
     '',
     '## Rules',

@@ -51,8 +51,13 @@ export function openCatalogues(toolchain: string): Catalogues {
         ? before
         : { kubernetes, sets: new Map(), shared: new Map() };
     // A refused set counts as ready and is never prepared. It could claim the digest of another set, and so replace that set's objects.
-    const isReady = ({ refusal, digest }: ApprovedSet): boolean =>
-      refusal !== undefined || cache.sets.has(digest);
+    // The ids of a set change when the cluster learns that one of its custom kinds has no namespace.
+    const isReady = ({ refusal, digest, objects }: ApprovedSet): boolean => {
+      const prepared = cache.sets.get(digest);
+      return (
+        refusal !== undefined || (prepared !== undefined && objects.keys().every((id) => prepared.has(id)))
+      );
+    };
     // The catalogue is replaced before the preparation too, so that a revocation takes effect even if preparing is slow or fails.
     if (before !== undefined) catalogues.set(name, catalogueOf(sets.filter(isReady), orders, before.sets));
     return async () => {

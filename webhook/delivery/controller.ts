@@ -7,12 +7,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { sharedRuns, waitAtMost } from '../../base/async.ts';
 import { failureOf } from '../../base/error.ts';
 import { environmentOfNamespace, needsCluster } from '../../engine/config/namespaces.ts';
-import type { Environment } from '../../engine/config/project.ts';
+import type { CustomKind, Environment } from '../../engine/config/project.ts';
 import { DRIFT_KINDS } from '../../engine/delivery/drift/predicates.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
+import type { Situation } from '../../engine/delivery/situation.ts';
 import { countIncomplete } from '../../engine/delivery/timeline/progress.ts';
 import { type HeldSet, heldSetsOf } from '../../engine/delivery/timeline/removals.ts';
-import { isInForce, openDrift } from '../../engine/delivery/timeline/timeline.ts';
+import { isInForce, openDrift, type Timeline } from '../../engine/delivery/timeline/timeline.ts';
 import type { Gap } from '../../engine/record/gap.ts';
 import type { Connection } from '../../kube/index.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
@@ -48,6 +49,8 @@ export interface DeliveryControllerOptions extends Pick<TimekeeperOptions, 'serv
   readonly isSent: (id: string) => boolean;
   /** False while the approved sets are loaded for the first time. Their objects would look like drift. Default: always true. */
   readonly hasSets?: () => boolean;
+  /** Called when the CustomResourceDefinitions of the cluster have changed. */
+  readonly onDefinitions?: () => void;
   readonly log: Log;
   readonly now: () => Date;
 }
@@ -57,6 +60,12 @@ export interface DeliveryController {
   partsFor(): Pick<DeliveryCheckContext, 'timekeeper' | 'derivation' | 'definitions' | 'kindOf' | 'catchUp'>;
   /** The sets in force of a protected environment. Undefined while this server does not know them, or if it serves no cluster. */
   heldSets(environment: string): readonly HeldSet[] | undefined;
+  /** The timeline of a protected environment. Undefined while it cannot be read. */
+  timelineOf(environment: string): Timeline | undefined;
+  /** Reads the events that other replicas have recorded. */
+  readTimelines(): Promise<void>;
+  /** The custom kinds of the cluster. Empty without a connection. */
+  customKinds(): readonly CustomKind[];
   /** Reads the ledger and records the events that are due. Never rejects. */
   runOnce(): Promise<void>;
   /**
@@ -95,7 +104,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
   const reader = openEventReader(options.location);
   const journal = openTimelineJournal({ reader, record: ledger.record, log, now });
   const derivation = openDerivation({ api, log });
-  const watched = api && openDefinitions(api, log);
+  const watched = api && openDefinitions(api, log, options.onDefinitions);
   let cluster: ClusterIdentity = { trouble: 'it is still asking for the uid of its cluster' };
   // A server without a connection may only be checking sets for pipelines. It reports on a cluster only after its first admission.
   let servesCluster = api !== undefined;
@@ -166,6 +175,13 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
     lastWarning = undefined;
   }
 
+  function knownSituation(name: string): Situation | undefined {
+    const protection = options.protection();
+    const environment = protectedEnvironments(protection).find((one) => one.name === name);
+    const situation = environment && timekeeper.situationOf(environment, protection);
+    return situation?.outage === undefined ? situation : undefined;
+  }
+
   function warnOnce(message: string): void {
     if (message !== lastWarning && !stopping.signal.aborted)
       log({ level: 'warn', event: 'delivery', message });
@@ -195,13 +211,15 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
           watched?.all().find((one) => one.group === group && one.plural === plural)?.kind,
       };
     },
+    customKinds: () => watched?.all() ?? [],
     heldSets(name) {
-      const protection = options.protection();
-      const environment = protectedEnvironments(protection).find((one) => one.name === name);
-      const situation = environment && timekeeper.situationOf(environment, protection);
-      if (situation === undefined || situation.outage !== undefined) return undefined;
-      return servesCluster || situation.timeline.started.size > 0 ? heldSetsOf(situation) : undefined;
+      const situation = knownSituation(name);
+      return situation && (servesCluster || situation.timeline.started.size > 0)
+        ? heldSetsOf(situation)
+        : undefined;
     },
+    timelineOf: (name) => knownSituation(name)?.timeline,
+    readTimelines: async () => void (await journal.catchUp()),
     runOnce: async () => void (await Promise.all([runOnce(), watched?.ready])),
     incomplete: () =>
       protectedEnvironments(options.protection()).map((environment) => {

@@ -60,13 +60,14 @@ const isMarkedDefault = (object: unknown): true | undefined =>
   DEFAULT_MARKS.some((mark) => at(object, 'metadata', 'annotations', mark) === 'true') || undefined;
 
 /** Starts to watch the definitions and the classes. It requires the rights to list and watch them. A failure is logged and retried. */
-export function openDefinitions(api: ClusterApi, log: Log): WatchedDefinitions {
+export function openDefinitions(api: ClusterApi, log: Log, onChange?: () => void): WatchedDefinitions {
   let byKind: ReadonlyMap<string, Definition> | undefined;
   const watch = openWatch(api, {
     path: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',
     reduce: reduceDefinition,
     onChange: () => {
       byKind = undefined;
+      onChange?.();
     },
     log,
   });

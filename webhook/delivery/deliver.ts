@@ -3,7 +3,8 @@
 // - A sync of Argo CD, or the promotion of an Argo Rollout, starts a deployment without containing its objects. Its check is called a gate,
 //   and uses the sets of the environment that it deploys to (the target).
 // - Any other write in a protected environment must match an approved set, or be a controller's own work (admit.ts).
-// - An object without a namespace that an approved set names is checked in the environment of that set.
+// - An object without a namespace that an approved set names is checked in the protected `clusterScoped` environment, or else in that
+//   of the set.
 // - A request in an unprotected environment is not checked, and gets a warning at most.
 
 import { isProtected } from '../../engine/config/delivery.ts';

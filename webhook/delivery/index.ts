@@ -3,15 +3,17 @@
 // folder supplies the approved sets, and each environment's timeline: the history of which sets are in force.
 // - deliver.ts and admit.ts check one admission, which request.ts describes. protection.ts finds its environment.
 // - sources/ fetches and verifies change bundles. catalogues.ts prepares their sets, arrivals.ts logs them, and ages.ts words their age.
-// - controller.ts runs the background loop, with the cluster's identity.ts and definitions.ts.
+// - controller.ts runs the background loop, with the cluster's identity.ts and definitions.ts. scoped.ts applies the latter to ids.
 // - timekeeper.ts advances the timelines. journal.ts stores them, and event_reader.ts reads them from the ledger (reading_worker.ts).
 // - cluster/ reads the objects back and reports drift, with the help of the notes.ts that admissions leave.
 // - adoption/ turns running objects into a first set, for `countersign adopt`.
 
 import { waitAtMost } from '../../base/async.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
+import type { ChangeFiles } from '../../engine/delivery/bundle/index.ts';
 import type { ApprovedSet, Refusal } from '../../engine/delivery/bundle/set.ts';
 import type { Connection } from '../../kube/index.ts';
+import { besideLedger } from '../../project/changes/stores/index.ts';
 import type { Host, Notifier } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
@@ -34,6 +36,7 @@ import {
   type ProtectionSettings,
   protectedEnvironments,
 } from './protection.ts';
+import { openScopedApprovals } from './scoped.ts';
 import { openRecordSources } from './sources/index.ts';
 
 /** The delivery check of one server. `deliver` checks one admission, and resolves with undefined if its environment needs no check. */
@@ -45,7 +48,13 @@ export interface Deliveries {
   published(): readonly StatementFile[];
   /** The change bundles that the record sources hold. */
   sets(): readonly ApprovedSet[];
+  /** The files of one of these change bundles. @throws {WebhookError} NOT_READY if it is gone */
+  filesOf(set: ApprovedSet): ChangeFiles;
   readonly heldSets: DeliveryController['heldSets'];
+  readonly timelineOf: DeliveryController['timelineOf'];
+  readonly readTimelines: DeliveryController['readTimelines'];
+  /** Reads only the record source beside the ledger, so that a slow registry delays no release. */
+  readOwnSource(): Promise<void>;
   readonly compareAfter: DeliveryController['compareAfter'];
   /** Why no new set may start in a protected environment: a record source has failed for too long. */
   staleSource(): Refusal | undefined;
@@ -118,6 +127,10 @@ export function openDeliveries(
       started?.onStatements();
       onPublished?.();
     },
+    onChange: (approvals) => scoped.use(approvals),
+  });
+  const scoped = openScopedApprovals({
+    kinds: () => [...(protection?.found.project.customKinds ?? []), ...(controller?.customKinds() ?? [])],
     onChange: async (approvals) => {
       registration.useNames(namesWithoutNamespace(approvals));
       await catalogues.use(approvals, protection === undefined ? [] : protectedEnvironments(protection));
@@ -161,7 +174,8 @@ export function openDeliveries(
       },
       protection: () => protection ?? first,
       isSent: registration.isSent,
-      hasSets: sources.hasLoaded,
+      hasSets: () => sources.hasLoaded() && scoped.isCurrent(),
+      onDefinitions: scoped.refresh,
       server: () => ({ staleSource: sources.stale(), account }),
     });
     await waitAtMost(controller.runOnce(), FIRST_MS);
@@ -170,6 +184,15 @@ export function openDeliveries(
   return {
     published: sources.statements,
     sets: () => sets,
+    filesOf: (set) => {
+      const files = sources.filesOf(set);
+      if (files === undefined)
+        throw new WebhookError('NOT_READY', 'not ready: the change bundle is not in the state folder');
+      return files;
+    },
+    timelineOf: (environment) => controller?.timelineOf(environment),
+    readTimelines: async () => controller?.readTimelines(),
+    readOwnSource: () => sources.catchUp(besideLedger(settings.ledger).at),
     heldSets: (environment) => controller?.heldSets(environment),
     compareAfter: (gap) => controller?.compareAfter(gap),
     staleSource: () => controller && sources.stale(),

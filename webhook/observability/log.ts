@@ -11,6 +11,7 @@ export interface LogEvent {
     | 'listening'
     | 'admission'
     | 'check'
+    | 'change'
     | 'late'
     | 'refused'
     | 'failure'

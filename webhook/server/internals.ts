@@ -6,6 +6,7 @@ import type { SigstoreBundle } from '../../attest/index.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
 import type { LoadedProject } from '../../project/project.ts';
+import type { Requests } from '../api/changes/index.ts';
 import type { Vitals } from '../observability/vitals.ts';
 import type { TlsIdentity } from './connections/https.ts';
 
@@ -22,16 +23,23 @@ export interface ServerInternals {
   published(): readonly StatementFile[];
   /** The change bundles that the record sources hold for protected environments. */
   sets(): readonly ApprovedSet[];
+  /** The changes that `deploy` has asked for. */
+  readonly requests: Requests;
   /** The public key (SPKI DER) that signs the records. */
   readonly recordKey: Uint8Array;
   /** Signs a statement, adds it to the ledger and returns it with its proof. Rejects with {AttestError} KEY_… | LEDGER_… */
   record(statement: string): Promise<SigstoreBundle>;
-  /** Reads the signed statements and the record sources again. A failure is logged. */
+  /** Adds a voucher for the provider's key to a file that was signed by login. The token is verified first. */
+  vouchForLogin(text: string, now: Date): Promise<string>;
+  /** Reads the signed statements and the record sources again, and releases the changes that have their approvals. A failure is logged. */
   reread(): Promise<void>;
   /** Calls the listener after each change. A server has one listener, which must not throw. */
   follow(listener: (subject: ServerChange) => void): void;
   /** Makes the API of the web UI reachable at the webhook's address. Each request is sent as HTTP through a new channel. */
   forwardTo(openChannel: () => MessagePort): void;
-  /** Makes each denial end with the URL of its decision in the web UI. */
-  linkTo(pageOf: (decision: string) => string): void;
+  /** Makes each denial end with the URL of its decision in the web UI, and gives each requested change the URL of its page. */
+  linkTo(
+    pageOf: (decision: string) => string,
+    changePageOf: (environment: string, set: string) => string,
+  ): void;
 }

@@ -5,8 +5,10 @@
 import type { MessagePort } from 'node:worker_threads';
 import { openInputWriter } from '../../attest/inputs/index.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
+import { vouchForLogin } from '../../project/people/login.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
+import { type ChangesService, openChanges } from '../api/changes/index.ts';
 import { recordAndRead } from '../api/check/service.ts';
 import type { ProtectionSettings } from '../delivery/protection.ts';
 import { openGauges } from '../observability/gauges.ts';
@@ -25,6 +27,7 @@ import { policyLoader } from './policies/load.ts';
 import { startRootRefresh } from './policies/roots.ts';
 import { openPolicies, type ServingPolicies } from './policies/serving.ts';
 import { startStatementRereading } from './policies/statements.ts';
+import { followRevision } from './project/revision.ts';
 import { startServer } from './server.ts';
 import type { WebhookSettings } from './settings.ts';
 import { startWarming } from './warming.ts';
@@ -73,8 +76,12 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   // Supplies the signing key and the TLS certificate, and maintains the ValidatingWebhookConfiguration if the server registers itself.
   const registration = openRegistration(settings);
   /** The latest state, for the web UI. */
-  const latest: { found?: LoadedProject | undefined; tls?: TlsIdentity; pageOf?: (id: string) => string } =
-    {};
+  const latest: {
+    found?: LoadedProject | undefined;
+    tls?: TlsIdentity;
+    pageOf?: (id: string) => string;
+    changePageOf?: (environment: string, set: string) => string;
+  } = {};
   let openUiChannel: (() => MessagePort) | undefined;
   let notify: (subject: ServerChange) => void = () => undefined;
   // Called after each load. `parts` are the compiled policies, and `protection.found` is the loaded Project.
@@ -94,8 +101,9 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   });
   closing.push(evaluators.close, () => keeper.close());
   // `load` compiles the policies, and `use` hands them to every evaluator. `settings.loading` only shows the first load's progress.
+  const revision = followRevision(settings);
   const loading = {
-    load: policyLoader(settings.policies, system, deliveries.published),
+    load: revision.around(policyLoader(settings.policies, system, deliveries.published)),
     use,
     useChecks: checks.use,
   };
@@ -136,6 +144,20 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   // Runs sample admissions until the code is fast ("warm"). The server is not ready before that.
   const warming = startWarming({ evaluate: evaluators.warm, threads: count, isOpen, project, now });
   closing.unshift(async () => warming.stop());
+  const service = checks.service({
+    ...{ place: ledger, recording, keeper, serverKey: publicKey },
+    heldSets: deliveries.heldSets,
+    published: deliveries.published,
+    askedBefore: (environment) => changes.askedBefore(environment),
+  });
+  const changes: ChangesService = openChanges({
+    ...{ place: ledger, signer, checks: service, settings: checks.settings, deliveries, log, now },
+    useStatements: policies.reread,
+    pageOf: (environment, set) => latest.changePageOf?.(environment, set),
+    onChange: () => notify('statements'),
+    newId: () => uuidv7(now()),
+  });
+  closing.unshift(changes.close);
   const { limits, metricsToken, memory = 0 } = settings;
   const server = await startServer({
     host,
@@ -164,14 +186,8 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     ...(policies.refresh === undefined ? {} : { refresh: policies.refresh }),
     record: (statement, storedInput) => storeInputAndRecord(statement, storedInput, { recording, keeper }),
     recordLater: (statement, storedInput) => void coverage.recordLater(statement, storedInput),
-    checks: checks.service({
-      place: ledger,
-      recording,
-      keeper,
-      heldSets: deliveries.heldSets,
-      serverKey: publicKey,
-      published: deliveries.published,
-    }),
+    checks: service,
+    changes,
     applied: { place: ledger, api: connection?.api },
     signer,
     ui: () => openUiChannel,
@@ -189,6 +205,12 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   const stops = [
     startRootRefresh(policies.refreshRoots, system),
     startStatementRereading(policies.reread, log),
+    revision.start({
+      key: signer.publicKeyPem,
+      found: () => latest.found,
+      notReady: () => server.vitals().notReady,
+      refresh: server.refresh,
+    }),
   ];
   audit?.start();
   const isReady = (): boolean => warming.isWarm() && isOpen() && recording.trouble().length === 0;
@@ -213,6 +235,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
   const catchUp = async (): Promise<void> => {
     await policies.reread();
     await deliveries.catchUp();
+    await changes.statementsChanged();
   };
   const inside: ServerInternals = {
     found: () => latest.found,
@@ -220,7 +243,10 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     vitals: server.vitals,
     published: deliveries.published,
     sets: deliveries.sets,
+    requests: changes,
     recordKey: publicKey,
+    vouchForLogin: async (text, now) =>
+      latest.found ? vouchForLogin(text, { project: latest.found.project, signer, now }) : text,
     record: (statement) => recordAndRead({ statement, lists: [] }, { place: ledger, recording, keeper }),
     reread: () => catchUp().catch((error: unknown) => log(failureEvent(error, { about: 'statements' }))),
     follow: (listener) => {
@@ -229,8 +255,9 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     forwardTo: (openChannel) => {
       openUiChannel = openChannel;
     },
-    linkTo: (pageOf) => {
+    linkTo: (pageOf, changePageOf) => {
       latest.pageOf = pageOf;
+      latest.changePageOf = changePageOf;
     },
   };
   return { url: server.url, ca: certificate.caCert, catchUp, inside };

@@ -10,6 +10,7 @@ import { openAdmissionEndpoint } from '../admission/endpoint.ts';
 import { isAdmission } from '../admission/exchange.ts';
 import type { AdmissionSteps } from '../admission/handler.ts';
 import { type AppliedSettings, openAppliedEndpoint } from '../api/applied/endpoint.ts';
+import { type ChangesService, isChangesPath, openChangesEndpoint } from '../api/changes/index.ts';
 import { type CheckService, openCheckEndpoint } from '../api/check/index.ts';
 import { jobWarnings } from '../api/warnings.ts';
 import { checkBounds, DEFAULT_LIMITS, type Limits } from '../http/limits.ts';
@@ -57,6 +58,8 @@ export interface ServerOptions extends AdmissionSteps {
   readonly isWarm?: () => boolean;
   /** Checks sets of objects for CI jobs. Absent if the server does not offer this. */
   readonly checks?: CheckService;
+  /** Keeps the changes that `deploy` asks for. Absent if the server does not offer this. */
+  readonly changes?: ChangesService;
   /** Tells jobs how far their sets have been applied. Absent if the server does not offer this. */
   readonly applied?: AppliedSettings;
   /** The record key, with which the server proves itself to commands. */
@@ -88,6 +91,8 @@ export interface WebhookServer {
   /** Replaces the certificate for new connections. Open connections continue. */
   useCertificate(tls: ServedIdentity): void;
   vitals(): Vitals;
+  /** Reloads the policies now. A failure is logged. */
+  refresh(): Promise<void>;
   /**
    * Stops the server: `/readyz` fails, new connections are refused, open requests are finished and the remaining connections are
    * closed. Resolves at the end. Further calls return the same promise.
@@ -163,6 +168,8 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     pageOf: o.pageOf,
     warnings,
   });
+  const changes =
+    o.changes && openChangesEndpoint(o.changes, { limits, warnings, notReady: () => o.notReady?.() ?? [] });
   const applied =
     o.applied &&
     openAppliedEndpoint({
@@ -196,6 +203,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     if (isAdmission(request)) {
       if (mayAdmit(request, response)) endpoint.handle(request, response);
     } else if (CHECK_PATH.test(request.url ?? '')) checks.handle(request, response);
+    else if (changes && isChangesPath(request)) changes.handle(request, response);
     else if (applied && APPLIED_PATH.test(request.url ?? '')) applied.handle(request, response);
     else routes(request, response);
   });
@@ -243,6 +251,7 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     url,
     port,
     useCertificate,
+    refresh,
     vitals: () => ({
       notReady: notReady(),
       troubles: troubles(),
@@ -327,10 +336,11 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
     ]);
     const closed = new Promise<void>((resolve) => server.close(() => resolve()));
     server.closeIdleConnections();
+    const answered = changes?.settled();
     await Promise.all([traffic.quiet(limits.drainTimeoutMs), o.readers?.stop('finish')]);
     traffic.destroy();
     await closed;
-    await Promise.all([endpoint.settled(), checks.settled(), applied?.close()]);
+    await Promise.all([endpoint.settled(), checks.settled(), answered, applied?.close()]);
     // A running reload may still use resources that the caller closes next. The wait is limited in case a registry hangs.
     await waitAtMost(state.refresh, limits.drainTimeoutMs);
     await monitoring?.close();

@@ -2,7 +2,9 @@
 // Decides who may call `/v1/check` and `/v1/applied` for an environment. identity.ts verifies the id token or the SSH signature against the
 // server's own Project (countersign.yaml).
 import type { IncomingMessage } from 'node:http';
+import { type Identity, mayDeploy } from '../../../engine/config/deployers.ts';
 import { mayRead } from '../../../engine/config/readers.ts';
+import { fieldOf, textField } from '../../../engine/manifest/index.ts';
 import { WebhookError } from '../../error.ts';
 import {
   callerRefused,
@@ -58,6 +60,17 @@ export async function verifyReader(
   throw callerRefused(
     'it has no role in an environment of that name',
     'list it among the deployers or approvers with countersign protect, or under ui.viewers or ui.jobs; then run countersign install',
+  );
+}
+
+/** Refuses a caller whom the environment's `deployers` do not name. @throws {WebhookError} CALLER_REFUSED */
+export function requireDeployer(project: CallerRules['project'], name: string, caller: Identity): void {
+  if (mayDeploy(project, project.environments.find((one) => one.name === name) ?? {}, caller)) return;
+  const job = textField(fieldOf(caller.oidc[0], 'norm'), 'project');
+  const who = job === undefined ? (caller.person?.name ?? 'it') : `the project ${JSON.stringify(job)}`;
+  throw callerRefused(
+    `${who} is not among the deployers of ${JSON.stringify(name)}`,
+    'name it with countersign protect --deployers, and run countersign install',
   );
 }
 

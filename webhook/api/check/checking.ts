@@ -27,6 +27,7 @@ import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { type UnsignedChange, unsignedChange } from '../../../project/changes/unsigned.ts';
 import { WebhookError } from '../../error.ts';
 import { type CheckRequest, parseCheckRequest } from './request.ts';
+import { type FirstCheck, type RequestedSet, requestedSetOf } from './requested.ts';
 
 /** The requester and the authors of a change. */
 type RequesterAndAuthors = NonNullable<Change['asked']>;
@@ -44,6 +45,8 @@ export interface EnvironmentCheckSettings {
   readonly requiresVersion2?: true;
   /** Set if a change bundle is stored beside the ledger for each allow. */
   readonly storesChangeBundles?: true;
+  /** Set if `deploy` may ask for changes: the server stores change bundles, and the Project has `server` or `deployers`. */
+  readonly takesRequests?: true;
   /** Digest of the trust settings that tokens and attestations are verified against. */
   readonly trustDigest: string;
 }
@@ -73,6 +76,10 @@ export interface CheckFacts {
   readonly acceptsVersion2?: true;
   /** The sets in force of the environment, if this server knows them. */
   readonly inForce?: readonly HeldSet[] | undefined;
+  /** The people who have asked for objects before, by `setDigest` of the request. They count as authors. */
+  readonly askedBefore?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** Set for `POST /v1/changes`, and for the server's second check of such a change. */
+  readonly requested?: FirstCheck;
 }
 
 /** The result of a checked set, as plain values. */
@@ -86,6 +93,8 @@ export interface CheckResult {
   readonly set?: { readonly heading: SetHeading; readonly deletes: readonly string[] };
   /** The change bundle to store beside the ledger. It still lacks its signed record. */
   readonly change?: UnsignedChange;
+  /** For `POST /v1/changes`: what the server stores to check the change again. */
+  readonly requested?: RequestedSet;
   /** The statement to sign and record before the answer is sent. */
   readonly statement: string;
   /** The record of a large set holds only digests of its lists of objects and images. These are the lists, to store before the record. */
@@ -137,7 +146,8 @@ export async function checkSet(
     operation: 'CREATE',
     documents,
     ...(deletes && { deletes }),
-    sources: request.files,
+    // The stored objects have lost the lines of their files.
+    sources: facts.requested?.removals === undefined ? request.files : [],
     ...(facts.oidc.length === 0 ? {} : { oidc: facts.oidc }),
     ...(environment.requiresApprovals || namesUsers(rules.standing?.breakGlass)
       ? { asked: requesterAndAuthorsOf(request, facts) }
@@ -151,7 +161,8 @@ export async function checkSet(
   const chosen = facts.acceptsVersion2
     ? withSetVersion(change, rules, versionOptionsOf(request, environment, facts))
     : change;
-  const { binding, ...unbound } = openEvaluator({ ...rules, schema }).review(chosen, facts);
+  const evaluator = openEvaluator({ ...rules, schema });
+  const { binding, ...unbound } = evaluator.review(chosen, facts);
   // An earlier countersign refuses a record with a field that it does not know, so its records bind the whole Project.
   const evaluation = withChangeMetadata(
     { ...unbound, ...(facts.acceptsVersion2 && binding && { binding }) },
@@ -159,7 +170,13 @@ export async function checkSet(
   );
   const { heading, entries } = evaluation.set;
   const { decision } = evaluation;
-  const isBundled = request.bundle === true && decision.verdict === 'allow';
+  const isBundled =
+    (request.bundle === true || facts.requested !== undefined) && decision.verdict === 'allow';
+  const checkMasked = (masked: string): Decision => {
+    const stored = readVerifiedSet(parseCheckRequest(Buffer.from(masked)), deletes, options);
+    if (!documents.some(({ id }) => id?.kind === 'Secret')) return decision;
+    return evaluator.review({ ...chosen, documents: stored, sources: [] }, facts).decision;
+  };
   return {
     decision,
     titles: titlesOf(rules),
@@ -169,6 +186,12 @@ export async function checkSet(
     ...(isBundled && { restsOn: [...restsOnDecision(evaluation)] }),
     ...(environment.storesChangeBundles &&
       decision.verdict === 'allow' && { change: unsignedChange(evaluation, documents) }),
+    ...(facts.requested && {
+      requested: requestedSetOf(
+        { request, documents, evaluation, asked: requesterAndAuthorsOf(request, facts) },
+        checkMasked,
+      ),
+    }),
     ...unsignedRecordOf(evaluation, engine, facts),
   };
 }
@@ -190,8 +213,16 @@ function refuseVersion1(
 function versionOptionsOf(
   stated: CheckRequest,
   { requiresVersion2 }: EnvironmentCheckSettings,
-  { inForce, time }: CheckFacts,
+  { inForce, time, requested }: CheckFacts,
 ): SetVersionOptions {
+  if (requested !== undefined)
+    return {
+      stated,
+      time,
+      isRequired: true,
+      isExact: true,
+      removalsOf: (set) => requested.removals ?? removalsOf(set, inForce ?? [], true),
+    };
   const isRequired = requiresVersion2 === true;
   return { stated, isRequired, time, removalsOf: inForce && ((set) => removalsOf(set, inForce, isRequired)) };
 }
@@ -250,9 +281,12 @@ function readVerifiedSet(
  * author. Otherwise the body's requester is used, marked as unverified (`asserted`).
  */
 function requesterAndAuthorsOf(
-  { requester, authors }: CheckRequest,
-  { requester: proved }: CheckFacts,
+  { requester, authors: stated, setDigest }: CheckRequest,
+  { requester: proved, askedBefore, requested }: CheckFacts,
 ): RequesterAndAuthors {
+  if (requested?.asked !== undefined) return requested.asked;
+  const earlier = new Set(askedBefore?.get(setDigest));
+  const authors = [...stated, ...[...earlier].filter((name) => name !== proved?.id)];
   const named = requester === undefined ? [] : [requester];
   if (proved !== undefined) return { requester: proved, authors: [...authors, ...named] };
   if (requester === undefined) return { authors };

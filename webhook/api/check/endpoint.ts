@@ -5,8 +5,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AttestError } from '../../../attest/index.ts';
 import { type TokenUses, useOnce } from '../../../attest/tokens/index.ts';
 import { failureOf } from '../../../base/error.ts';
+import type { Identity } from '../../../engine/config/deployers.ts';
 import { EngineError } from '../../../engine/index.ts';
-import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { WebhookError } from '../../error.ts';
 import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
@@ -15,7 +15,14 @@ import { failureEvent, type Log } from '../../observability/log.ts';
 import type { Metrics } from '../../observability/metrics.ts';
 import { callerRefused } from '../identity.ts';
 import type { JobWarnings } from '../warnings.ts';
-import { type Caller, type CallerRules, queryOf, requestedEnvironment, verifyCaller } from './caller.ts';
+import {
+  type Caller,
+  type CallerRules,
+  queryOf,
+  requestedEnvironment,
+  requireDeployer,
+  verifyCaller,
+} from './caller.ts';
 import type { CheckFacts, CheckResult } from './checking.ts';
 import type { CheckThread } from './thread.ts';
 
@@ -26,8 +33,10 @@ export type Recordable = Pick<CheckResult, 'statement' | 'lists' | 'storedInput'
 export interface CheckService extends Pick<CheckThread, 'check'> {
   /** The callers that are accepted; undefined if the server has no environments. */
   readonly callerRules: () => CallerRules | undefined;
-  /** The person or login that a verified token names. */
-  readonly requesterOf: (oidc: readonly JsonObject[]) => CheckFacts['requester'];
+  /** The person, login or job behind a verified caller. */
+  readonly requesterOf: (environment: string, identity: Identity) => CheckFacts['requester'];
+  /** Who has asked `/v1/changes` for objects that are not released. */
+  readonly askedBefore?: ((environment: string) => CheckFacts['askedBefore']) | undefined;
   /** The files of the signed approvals and waivers with these ids. The caller puts them into its change bundle. */
   readonly statementsBehind: (ids: readonly string[]) => readonly Uint8Array[];
   /** The sets in force of an environment, from which the deletes of a change are computed. Undefined if they are not known here. */
@@ -85,14 +94,14 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
     try {
       caller.checkBody(body);
       await markTokenUsed(caller, service);
-      const { oidc, person } = caller;
-      const signer = person && ({ id: person.name, how: 'key', trust: 'verified' } as const);
-      const requester = service.requesterOf(oidc) ?? signer;
+      const { oidc } = caller;
+      const requester = service.requesterOf(environment, caller);
       // The types of the files that the job found but did not send, such as Dockerfiles. The check is refused if a rule needs them.
       const unsent = queryOf(request).getAll('unsent');
       const acceptsVersion2 = queryOf(request).get('set') === '2';
       const facts: CheckFacts = {
         ...(acceptsVersion2 && { acceptsVersion2, inForce: service.heldSets?.(environment) }),
+        askedBefore: service.askedBefore?.(environment),
         environment,
         time: options.now(),
         id: options.newId(),
@@ -168,7 +177,14 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
         hint: 'start the server with serve --project FILE, because it uses only its own Project',
       });
     const { serverKey, uses } = service;
-    return verifyCaller(request, environment, { ...rules, serverKey, uses, now: options.now() });
+    const caller = await verifyCaller(request, environment, {
+      ...rules,
+      serverKey,
+      uses,
+      now: options.now(),
+    });
+    requireDeployer(rules.project, environment, caller);
+    return caller;
   }
 
   /** Marks a token as used, because each token is valid for one check. @throws {WebhookError} CALLER_REFUSED */

@@ -7,6 +7,7 @@ import { SEVERITIES } from '../../../engine/evaluate/decide/finding.ts';
 import { APPLICATION, type ChangeMetadata, COMMIT, REVISION } from '../../../engine/evaluate/metadata.ts';
 import type { Severity, Source } from '../../../engine/index.ts';
 import type { ObjectId } from '../../../engine/manifest/index.ts';
+import { LINK_NAMES } from '../../../engine/record/purpose.ts';
 import { WebhookError } from '../../error.ts';
 
 /** The body of a request for a check. The caller states all of it, and none of it is verified. */
@@ -43,6 +44,9 @@ const FIELDS: ReadonlySet<string> = new Set([
   'revision',
   'checkout',
   'bundle',
+  'reason',
+  'ticket',
+  'links',
 ]);
 
 /**
@@ -93,7 +97,29 @@ function changeDetailsOf(request: Fields): ChangeMetadata {
     ...(revision !== undefined && { revision }),
     ...(checkout !== undefined && { checkout }),
     ...(bundle && { bundle }),
+    ...purposeOf(request),
   };
+}
+
+const REASON = /^(?:[^\p{Cc}]|\n){1,2000}$/u;
+const LINK = /^https:\/\/[!-~]{1,1000}$/;
+
+/** Reads what the requester tells the approvers. */
+function purposeOf(request: Fields): Pick<ChangeMetadata, 'purpose'> {
+  const [reason, ticket] = [optional(request, 'reason', REASON), optional(request, 'ticket', NAME)];
+  const stated = fieldsOf(request['links'] ?? {});
+  if (!Object.keys(stated).every((name) => LINK_NAMES.some((known) => known === name)))
+    throw malformed(`"links" may have only ${LINK_NAMES.join(', ')}`);
+  const links = LINK_NAMES.flatMap((name) => {
+    const link = optional(stated, name, LINK);
+    return link === undefined ? [] : [[name, link] as const];
+  });
+  const purpose = {
+    ...(reason !== undefined && { reason }),
+    ...(ticket !== undefined && { ticket }),
+    ...(links.length > 0 && { links: Object.fromEntries(links) }),
+  };
+  return Object.keys(purpose).length === 0 ? {} : { purpose };
 }
 
 /** One line of printable text. */

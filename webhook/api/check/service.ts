@@ -28,6 +28,7 @@ interface RecordStores {
   /** Returns the signed approvals and waivers that the server has fetched from the Project's record sources. */
   readonly published?: () => readonly { readonly bytes: Uint8Array }[];
   readonly heldSets?: CheckService['heldSets'];
+  readonly askedBefore?: CheckService['askedBefore'];
   readonly serverKey: CheckService['serverKey'];
 }
 
@@ -35,6 +36,7 @@ interface RecordStores {
 export interface CheckServer {
   /** Replaces the settings after a load of the Project; undefined if there are no environments. */
   use(settings: CheckServerSettings | undefined): void;
+  settings(): CheckServerSettings | undefined;
   /** Returns the functions that the HTTP endpoint calls. The ledger opens after the policies, so it is passed here. */
   service(records: RecordStores): CheckService;
   close(): Promise<void>;
@@ -72,10 +74,12 @@ export function openCheckServer(
       if (settings !== undefined) thread.use(settings.policies);
       current = settings;
     },
+    settings: () => current,
     service: (records) => ({
       check: thread.check,
       callerRules: () => current?.callerRules,
-      requesterOf: (oidc) => current?.requesterOf(oidc),
+      requesterOf: (environment, identity) => current?.requesterOf(environment, identity),
+      askedBefore: records.askedBefore,
       statementsBehind: (ids) => statementFiles(ids, records),
       uses,
       serverKey: records.serverKey,

@@ -2,10 +2,10 @@
 // With `POST /v1/check`, a CI job has the server evaluate and sign a set of manifests. Only the server's own Project (countersign.yaml)
 // decides the rules, so that the job cannot weaken them. This file turns that Project into the settings of the endpoint.
 
+import type { Identity } from '../../../engine/config/deployers.ts';
 import type { Project } from '../../../engine/config/project.ts';
 import { trustDigest } from '../../../engine/config/trust.ts';
 import type { PackedRules } from '../../../engine/evaluate/packed.ts';
-import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { keepsChanges } from '../../../project/changes/keep.ts';
 import { readSupportingStatements } from '../../../project/changes/make.ts';
 import { issuersOf } from '../../../project/people/issuers.ts';
@@ -20,8 +20,8 @@ export interface CheckServerSettings {
   readonly policies: CheckPolicies;
   /** Which callers may request a check. */
   readonly callerRules: CallerRules;
-  /** Finds the requester of a change: the person or login named by the verified claims of the caller's OIDC token. */
-  readonly requesterOf: (oidc: readonly JsonObject[]) => CheckFacts['requester'];
+  /** Finds the requester of a change: the person who has signed the request, or whom its verified id token names. */
+  readonly requesterOf: (environment: string, identity: Identity) => CheckFacts['requester'];
   /**
    * Reads signed statements (approvals, waivers) by their ids from the Project's folder, to put them into a change bundle.
    * @throws {EngineError} INPUT_UNREADABLE | INPUT_TOO_LARGE
@@ -58,6 +58,8 @@ export function checkSettingsOf(
       ...(environment.implicitDeletes === 'deny' && { requiresVersion2: true }),
       // True for a protected environment if the Project has a ledger among its record sources.
       ...(keepsChanges(project, environment) && { storesChangeBundles: true }),
+      ...(keepsChanges(project, environment) &&
+        (project.server ?? environment.deployers) !== undefined && { takesRequests: true }),
     });
     // A caller needs a verified token, unless the environment says otherwise.
     callers.set(name, environment.callers ?? 'verified');
@@ -65,7 +67,8 @@ export function checkSettingsOf(
   return {
     policies: { environments, customKinds: project.customKinds ?? [] },
     callerRules: { environments: callers, issuers: issuersOf(project), project },
-    requesterOf: (tokens) => identifyRequester(projectFile, { authors: [], tokens }).requester,
+    requesterOf: (name, { oidc: tokens, person }) =>
+      identifyRequester(projectFile, { authors: [], tokens, person, environment: { name } }).requester,
     statementsBehind: (ids) => readSupportingStatements(new Set(ids), projectFile).map(({ bytes }) => bytes),
   };
 }

@@ -12,11 +12,15 @@ import { oneAtATime, waitAtMost } from '../../../base/async.ts';
 import { openThread } from '../../../base/threads/thread.ts';
 import { workerFile } from '../../../base/threads/worker.ts';
 import type { StatementFile } from '../../../engine/approvals/index.ts';
-import type { Approvals, Refusal } from '../../../engine/delivery/bundle/set.ts';
+import type { ChangeFiles } from '../../../engine/delivery/bundle/index.ts';
+import type { Approvals, ApprovedSet, Refusal } from '../../../engine/delivery/bundle/set.ts';
+import { itemName } from '../../../project/changes/items.ts';
+import { unpackChange } from '../../../project/changes/read.ts';
 import { ALL_ERRORS } from '../../admission/packed_error.ts';
 import type { Gauges } from '../../observability/gauges.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
 import { openApprovalsMerger } from './approvals.ts';
+import { openSourceCache } from './cache.ts';
 import { buildWorkerConfig, EVERY_MS, type SourcesEnvironment, verificationKey } from './config.ts';
 import type {
   ChangeVerificationSettings,
@@ -51,8 +55,10 @@ export interface RecordSources {
   stale(): Refusal | undefined;
   /** False until each source was read once or has failed, and for at most ten minutes. Approved sets may be lacking until then. */
   hasLoaded(): boolean;
-  /** Reads each source now, without waiting for its next poll. Rejects if the thread fails. */
-  catchUp(): Promise<void>;
+  /** The files of a verified change bundle, from the cache in the state folder. */
+  filesOf(set: ApprovedSet): ChangeFiles | undefined;
+  /** Reads each source now, or the one at an address, without waiting for its next poll. Rejects if the thread fails. */
+  catchUp(at?: string): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -73,6 +79,8 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
   let statements: readonly StatementFile[] = [];
   /** Approvals that `onChange` has not accepted yet. */
   let pendingApprovals: Approvals | undefined;
+  /** The digest of the change bundle of each record. */
+  const bundles = new Map<string, string>();
   const inTurn = oneAtATime();
   let isClosed = false;
   /** When the first load of the sources has ended, or counts as ended. */
@@ -114,6 +122,8 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
     const { update } = await callWorker({ review: now(), inForce: options.inForce?.() });
     if (update === undefined) return false;
     for (const message of update.warnings) log({ level: 'warn', event: 'sources', message });
+    for (const [digest, set] of update.sets)
+      if (set !== undefined && set.refusal === undefined) bundles.set(set.record, digest);
     pendingApprovals = merge(update) ?? pendingApprovals;
     if (update.statements !== undefined) {
       statements = update.statements;
@@ -160,9 +170,19 @@ export function openRecordSources(options: RecordSourcesOptions): RecordSources 
     stale: status.stale,
     hasLoaded: () => performance.now() >= loadedMs,
     statements: () => statements,
-    catchUp: async () => {
-      for (const source of config?.sources ?? []) while (await poll(source, following.signal));
-      while (await review());
+    filesOf: ({ record }) => {
+      const digest = bundles.get(record);
+      const item =
+        digest === undefined
+          ? undefined
+          : openSourceCache(options.state, () => undefined).get({ kind: 'change', digest });
+      return item && unpackChange(item.bytes, itemName(item));
+    },
+    catchUp: async (at) => {
+      for (const source of config?.sources ?? [])
+        while ((at ?? source.at) === source.at && (await poll(source, following.signal)));
+      // Older change bundles may take long to be verified again. The polls above have brought what is new.
+      while (at === undefined && (await review()));
     },
     use: async (use) => {
       const isIdle = use.environments.length === 0 && (use.found.project.recordSources ?? []).length === 0;

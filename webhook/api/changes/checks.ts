@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+// The two checks of a change: when somebody asks for it, and by the server itself when its last approval has come. Each is evaluated first,
+// and then recorded while no other replica records one. So a change that a newer request has superseded is never released.
+import { APPROVAL_RULE } from '../../../engine/approvals/approval.ts';
+import { REJECTED_RULE } from '../../../engine/approvals/rejection.ts';
+import type { Identity } from '../../../engine/config/deployers.ts';
+import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
+import {
+  bindingKey,
+  type RequestFacts,
+  statusOf,
+  WAITING_MS,
+} from '../../../engine/delivery/request/state.ts';
+import { isInForce } from '../../../engine/delivery/timeline/timeline.ts';
+import type { Decision } from '../../../engine/index.ts';
+import { WebhookError } from '../../error.ts';
+import type { CheckFacts, CheckResult } from '../check/checking.ts';
+import type { RequestedSet } from '../check/requested.ts';
+import { type ChangesContext, factsOf } from './context.ts';
+
+const CHECK_MS = 60_000;
+
+/** Checks and stores a request. If it repeats an earlier one, the result is that change, with its first requester. */
+export async function ask(
+  body: Uint8Array,
+  {
+    environment,
+    identity,
+    unsent,
+  }: { readonly environment: string; readonly identity: Identity; readonly unsent: readonly string[] },
+  context: ChangesContext,
+): Promise<RequestedChange> {
+  const { checks, deliveries, store, replicas } = context;
+  await Promise.all([replicas.catchUp(), deliveries.readTimelines()]);
+  const before = factsOf(environment, context);
+  const requester = checks.requesterOf(environment, identity);
+  const result = await evaluate(body, context, {
+    ...{ environment, unsent, oidc: identity.oidc, requested: {} },
+    ...(requester && { requester }),
+    inForce: deliveries.heldSets(environment) ?? [],
+    askedBefore: askedBefore(before.changes, before.now),
+  });
+  const change = await replicas.alone(async () => {
+    await store.catchUp();
+    const earlier = repeatedBy(result, factsOf(environment, context));
+    if (earlier !== undefined) return earlier;
+    const { application, revision, sent, asked, purpose, needsSecrets } = result.requested;
+    const { person, oidc } = identity;
+    const request = {
+      ...{
+        environment,
+        application,
+        sent,
+        asked,
+        set: result.decision.setDigest,
+        time: result.decision.time,
+      },
+      ...(revision !== undefined && { revision }),
+      ...(purpose && { purpose }),
+      ...(needsSecrets && { needsSecrets }),
+      identity: { oidc, ...(person && { person }) },
+      binding: bindingKey(before.binding),
+    };
+    return record(request, result, context);
+  });
+  await replicas.catchUp();
+  return change;
+}
+
+/** Checks a waiting change again, if it has its approvals. An allow releases it. */
+export async function release(change: RequestedChange, context: ChangesContext): Promise<void> {
+  const { environment, identity, asked } = change;
+  const isDue = (): boolean => {
+    const facts = factsOf(environment, context);
+    return facts.changes.some(({ check }) => check === change.check) && statusOf(change, facts).isDue;
+  };
+  if (!isDue()) return;
+  const { body, removals } = await context.store.contentOf(change);
+  const result = await evaluate(Buffer.from(body), context, {
+    environment,
+    oidc: identity.oidc,
+    requested: { removals, asked },
+  });
+  if (result.decision.setDigest !== change.set)
+    throw new WebhookError('INTERNAL', 'the stored objects of a change make another set');
+  await context.replicas.alone(async () => {
+    await context.store.catchUp();
+    if (isDue()) await record(change, result, context);
+  });
+  await context.replicas.catchUp();
+}
+
+/** For the digest of sent objects: who has asked for them without success so far. Asking through somebody else must not let them approve. */
+export function askedBefore(
+  changes: readonly RequestedChange[],
+  now: Date,
+): ReadonlyMap<string, readonly string[]> {
+  const open = changes.filter(
+    ({ deniedBy, time }) => deniedBy !== undefined && now.getTime() - Date.parse(time) < WAITING_MS,
+  );
+  return new Map(
+    [...Map.groupBy(open, ({ sent }) => sent)].map(([sent, all]) => [
+      sent,
+      all.flatMap(({ asked }) => asked.requester?.id ?? []),
+    ]),
+  );
+}
+
+type RequestResult = CheckResult & { readonly requested: RequestedSet };
+
+async function evaluate(
+  body: Uint8Array,
+  { checks, now, newId }: ChangesContext,
+  facts: Omit<CheckFacts, 'time' | 'id'>,
+): Promise<RequestResult> {
+  const { requested, ...result } = await checks.check(
+    body,
+    { ...facts, acceptsVersion2: true, time: now(), id: newId() },
+    CHECK_MS,
+  );
+  if (requested === undefined) throw new WebhookError('INTERNAL', 'the check of a change has no objects');
+  return { ...result, requested };
+}
+
+/**
+ * The change that a request repeats, unless that needs a new check. The same objects from another commit are the same change while it is
+ * the latest one or in force, so a commit that changes nothing asks nobody.
+ */
+function repeatedBy(
+  { decision, requested }: RequestResult,
+  facts: RequestFacts,
+): RequestedChange | undefined {
+  const own = facts.changes.filter(({ application }) => application === requested.application);
+  const isSame = (one: RequestedChange): boolean =>
+    one.sent === requested.sent && (!requested.isRevisionStated || one.revision === requested.revision);
+  const [latest] = own;
+  // A waiting change is superseded by a new commit that returns to the objects in force, so only the latest change can be the same.
+  const earlier =
+    own.find(({ set }) => set === decision.setDigest) ?? (latest && isSame(latest) ? latest : undefined);
+  if (earlier === undefined) return undefined;
+  const { state } = statusOf(earlier, facts);
+  if (state === 'released') return earlier;
+  // A break-glass, or a rule that denies now, gives a waiting change another result.
+  if (state === 'waiting') return deniedBy(decision) === 'approvals' ? earlier : undefined;
+  if (earlier.set !== decision.setDigest || state === 'denied' || state === 'expired') return undefined;
+  const isLifted = state === 'rejected' && deniedBy(decision) !== 'rejection' && earlier === latest;
+  return isLifted && !isInForce(facts.timeline, earlier.set) ? undefined : earlier;
+}
+
+function deniedBy({ verdict, findings }: Decision): RequestedChange['deniedBy'] {
+  if (verdict === 'allow') return undefined;
+  const rules = findings
+    .filter(({ result }) => result === 'fail' || result === 'error')
+    .map(({ rule }) => rule);
+  if (rules.includes(REJECTED_RULE)) return 'rejection';
+  return verdict === 'deny' && rules.every((rule) => rule === APPROVAL_RULE) ? 'approvals' : 'rules';
+}
+
+type Request = Omit<RequestedChange, 'order' | 'check' | 'decision' | 'counted'> & {
+  readonly order?: number;
+};
+
+/** Signs the record of a check, which publishes an allow, and then stores the check. */
+async function record(
+  { deniedBy: _earlier, ...request }: Request,
+  result: RequestResult,
+  { checks, store, replicas, log }: ChangesContext,
+): Promise<RequestedChange> {
+  const { decision, titles, restsOn = [], requested } = result;
+  const statements = checks.statementsBehind(restsOn).map((bytes) => Buffer.from(bytes).toString('base64'));
+  const signed = await checks.record(result);
+  // A replica that sees the release then waits until all have read the change bundle.
+  if (decision.verdict === 'allow') await replicas.announce();
+  const check = store.changes().reduce((last, one) => Math.max(last, one.check), 0) + 1;
+  const denial = deniedBy(decision);
+  const change = {
+    ...request,
+    order: request.order ?? check,
+    check,
+    decision: decision.id,
+    counted: requested.counted,
+    ...(denial && { deniedBy: denial }),
+  };
+  const { body, removals, listing, objects } = requested;
+  await store.put(change, { body, removals, listing, objects, decision, titles, record: signed, statements });
+  await replicas.announce();
+  log({
+    level: decision.basis === 'break-glass' ? 'warn' : 'info',
+    event: 'change',
+    message: `${JSON.stringify(change.application)} ${denial === undefined ? 'is released' : denial === 'approvals' ? 'waits for approvals' : 'is denied'}`,
+    environment: change.environment,
+    set: change.set,
+    decision: decision.id,
+  });
+  return change;
+}
