@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Two replicas on one PostgreSQL ledger, with a clock that the suite moves. It starts eight days ago, so that certificates stay valid.
-import { renameSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openPostgresRows } from '../../../attest/ledger/postgres/index.ts';
-import { field, must } from '../api.ts';
+import { call, field, must } from '../api.ts';
 import { type Approved, type Office, openOffice } from '../delivery/office.ts';
 import { waitUntilGuarded } from '../delivery/scene.ts';
 import { type Postgres, startPostgres } from '../postgres.ts';
 import { freePort } from '../process.ts';
 import { type Balancer, startBalancer } from '../registration/balancer.ts';
-import { untilLogged } from '../registration/scene.ts';
+import { until, untilLogged } from '../registration/scene.ts';
 import { type Serve, startServe } from '../serve.ts';
 import type { WholeCluster } from '../whole.ts';
 
@@ -94,6 +94,17 @@ export async function startStage(cluster: WholeCluster, directory: string): Prom
       const approved = await office.approve(objects);
       await office.must('publish', approved.bundle);
       await Promise.all([first, second].map((one) => untilLogged(one, `"record":"${approved.record}"`)));
+      // After a jump of the clock, each source counts as failing until its next poll.
+      for (const { url } of [first, second]) {
+        const replica = { ...cluster.access, url, ca: readFileSync(join(directory, 'a', 'ca.crt'), 'utf8') };
+        await until(
+          'no source blocks',
+          async () =>
+            !/^countersign_record_source_blocking\S* 1$/m.test(
+              (await call(replica, 'GET', '/metrics')).message,
+            ),
+        );
+      }
       return approved;
     },
     async replaceReplica() {
