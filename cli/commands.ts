@@ -35,6 +35,11 @@ export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>
     summary: 'show what runs, waits and needs attention',
     load: async () => (await import('./status/status.ts')).status,
   },
+  install: {
+    task: 'start',
+    summary: 'put the server and the Project into a cluster',
+    load: async () => (await import('./install/install.ts')).install,
+  },
   explain: {
     task: 'start',
     summary: 'explain a rule, or why a change was denied',

@@ -35,6 +35,10 @@ export interface Io extends Host {
   readonly movesSockets?: boolean;
   /** Waits between two requests to another service. Absent means that it really waits. */
   readonly wait?: (ms: number) => Promise<void>;
+  /** The program and the first arguments that start this CLI again. Absent if it cannot be started. */
+  readonly self?: readonly string[];
+  /** Sends a signal to another process, and says whether there is one. The signal 0 only asks. */
+  readonly signal?: (pid: number, signal: 'SIGTERM' | 0) => boolean;
   /** Calls back once when the process is asked to stop (SIGTERM, SIGINT, SIGHUP). */
   readonly onStop: (callback: () => void) => void;
 }

@@ -3,7 +3,7 @@
 // counts as a pass. Only a finished command sets another exit code.
 
 import { homedir } from 'node:os';
-import { codeOf, whyOf } from '../base/error.ts';
+import { codeOf, orUndefined, whyOf } from '../base/error.ts';
 import { visible } from '../base/escape/log.ts';
 import { EngineError } from '../engine/index.ts';
 import { readStream } from '../project/files/manifests.ts';
@@ -73,6 +73,14 @@ const io: Io = {
   memory: process.constrainedMemory(),
   movesSockets: process.platform !== 'win32' && (major > 26 || (major === 26 && minor >= 10)),
   homeDirectory: homedir(),
+  // The single executable is its own script.
+  self: [
+    ...new Set([
+      process.execPath,
+      ...(process.getBuiltinModule('node:sea').isSea() ? [] : process.argv.slice(1, 2)),
+    ]),
+  ],
+  signal: (pid, signal) => orUndefined(() => process.kill(pid, signal)) === true,
   now: () => new Date(),
   onStop: (callback) => {
     // The handlers stay. A terminal or supervisor signals the whole group and the launcher passes the signal on, so each signal

@@ -3,7 +3,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import type { KubeConfig, User } from '@kubernetes/client-node';
 import { at, listAt } from '../base/json/fields.ts';
 import { ClusterError } from './error.ts';
@@ -54,7 +54,7 @@ export async function readContext({
 }: ContextOptions): Promise<KubeconfigContext> {
   if (inCluster === true) return inClusterContext(env);
   const client = await import('@kubernetes/client-node');
-  const files = kubeconfig === undefined ? defaultFiles(env) : [kubeconfig];
+  const files = filesOf({ kubeconfig, env });
   let config: KubeConfig;
   try {
     config = files.length === 0 ? inClusterConfig(client) : merged(client, files);
@@ -88,6 +88,29 @@ function inClusterContext(env: ContextOptions['env']): KubeconfigContext {
     user: { name: 'in-cluster', authProvider: { name: 'tokenFile', config: { tokenFile } } },
     extension: undefined,
   };
+}
+
+/** The files of `--kubeconfig`, which may be a list as in KUBECONFIG. Without it, kubectl's defaults. */
+function filesOf({
+  kubeconfig,
+  env,
+}: {
+  readonly kubeconfig?: string | undefined;
+  readonly env: ContextOptions['env'];
+}): readonly string[] {
+  if (kubeconfig === undefined) return defaultFiles(env);
+  const listed = kubeconfig.split(delimiter);
+  return listed.every((file) => existsSync(file)) ? listed : [kubeconfig];
+}
+
+/** The flags with which another process reaches the same cluster, from any folder and after the current context has changed. */
+export async function namedContext(
+  options: ContextOptions,
+): Promise<{ readonly kubeconfig: string; readonly context: string }> {
+  const files = filesOf(options).map((file) => resolve(file));
+  const context =
+    options.context ?? merged(await import('@kubernetes/client-node'), files).getCurrentContext();
+  return { kubeconfig: files.join(delimiter), context };
 }
 
 /** The existing files of KUBECONFIG, or else the file in the home folder. */

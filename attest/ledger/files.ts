@@ -95,7 +95,10 @@ export function watchLedger(directory: string): () => readonly string[] {
  * @throws {AttestError} LEDGER_CORRUPT if a key exists: a new log would replace the old one, whose records could no longer be proved
  */
 export function createLogKey(directory: string): KeyObject {
-  const { privateKey } = generateKeyPairSync('ed25519');
+  const first = join(directory, FIRST_LOG_KEY);
+  const privateKey = existsSync(first)
+    ? createPrivateKey(readFileSync(first))
+    : generateKeyPairSync('ed25519').privateKey;
   const file = join(directory, KEY);
   if (existsSync(file)) throw corrupt(`${KEY} is in ${JSON.stringify(directory)}, but ${DATABASE} is empty`);
   try {
@@ -112,6 +115,9 @@ export function createLogKey(directory: string): KeyObject {
   }
   return privateKey;
 }
+
+/** A key that `install` has made for a ledger that does not exist yet. The server removes the file once it has opened its ledger. */
+export const FIRST_LOG_KEY = 'ledger.first.key';
 
 /** Gives the key of a new ledger its final name. Another process may have done so already. */
 function nameLogKey(directory: string): void {

@@ -12,11 +12,15 @@ interface IdentityOptions {
   readonly now: () => Date;
 }
 
+/** The default name of a ledger with this public key (SPKI DER). */
+export const originOf = (publicKey: Uint8Array): string =>
+  `ledger-${hash('sha256', publicKey, 'hex').slice(0, 16)}.countersign.local`;
+
 /** Writes the key file and returns the identity to store. The caller must have locked the new ledger. @throws {AttestError} LEDGER_* */
 export function createIdentity({ directory, origin, now }: IdentityOptions): LedgerIdentity {
   const publicKey = createPublicKey(createLogKey(directory)).export({ type: 'spki', format: 'der' });
   return {
-    origin: origin ?? `ledger-${hash('sha256', publicKey, 'hex').slice(0, 16)}.countersign.local`,
+    origin: origin ?? originOf(publicKey),
     created: now().toISOString(),
     publicKey,
   };

@@ -152,7 +152,7 @@ export async function registrationOf(args: Args): Promise<RegistrationSettings |
 export const NOT_PRINTED: ReadonlySet<string> = new Set([
   ...['listen', 'refresh', 'follow', 'key', 'metrics-token-file', 'threads', 'readers', 'drain-delay'],
   ...['register', 'ca-overlap', 'ledger', 'publish', 'warn', 'client-ca', 'client-name'],
-  ...['publish-every', 'key-password-file', 'audit-every', 'audit-without'],
+  ...['publish-every', 'key-password-file', 'audit-every', 'audit-without', 'revision-file'],
   ...['ui-listen', 'ui-url', 'ui-cert', 'ui-key', 'ui-behind-proxy', 'ui-secret-file'],
 ]);
 

@@ -89,6 +89,11 @@ export const serve: Command = {
       value: 'SECONDS',
       help: 'reload policies and lock file this often (at least 10); if they are refused, the last good ones stay in use',
     },
+    'revision-file': {
+      value: 'FILE',
+      needs: ['refresh'],
+      help: 'reload at once when this file changes, and report its content and the public keys to install, in --secret or the state folder',
+    },
     follow: {
       needs: ['refresh'],
       help: 'use the digest that the tag of an oci:// reference points to now, if its release is signed by a trusted key and not older',
@@ -206,6 +211,7 @@ async function startAndWait(
     threads: threadsOf(args),
     readers: readersOf(args, io),
     refreshMs: refreshOf(args) ?? released?.refreshMs,
+    revisionFile: args.text('revision-file'),
     publishing,
     audit: auditOf(args),
     connection: await connectionOf(args, io),

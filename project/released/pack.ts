@@ -43,7 +43,7 @@ export function packProject(
 }
 
 /** The local files that the Project refers to, and its lock file. Policy bundles in a registry are left out: the server pulls them. */
-function namedFiles(found: LoadedProject, reader: YamlReader): readonly string[] {
+export function namedFiles(found: LoadedProject, reader: YamlReader): readonly string[] {
   const { policies, environments, registries = [], issuers = [] } = found.project;
   const folder = statementsFolder(found);
   return [
@@ -70,7 +70,8 @@ function policyFiles(path: string, reader: YamlReader): readonly string[] {
   return [path, ...[releaseFile(path)].filter((one) => existsSync(one))];
 }
 
-function publicBytes(path: string): Uint8Array {
+/** Reads a file that will leave this machine. @throws {EngineError} BUNDLE_ENTRY if it holds a private key */
+export function publicBytes(path: string): Uint8Array {
   const { bytes } = readSource(path);
   if (!PRIVATE_KEY.test(Buffer.from(bytes).toString('latin1'))) return bytes;
   throw new EngineError(

@@ -8,8 +8,11 @@
 // - secret.ts reads and writes the Secret that replicas share, and keys.ts shares the signing keys through it.
 // - gaps/ records the periods in which the configuration was missing or altered.
 // `parseKindFlag` reads a value of `--judge-kind`. `hostOfUrl` gives the host at which the API server reaches the webhook.
+// `install` creates the CA of a new server with `newCa` or `ensureCertificate`.
 export { parseKindFlag } from './configuration/kinds.ts';
 export type { ConfigurationSettings } from './configuration/model.ts';
 export { hostOfUrl } from './configuration/target.ts';
 export { printedConfiguration } from './printing.ts';
 export { openRegistration, type RegistrationSettings } from './registration.ts';
+export { ensureCertificate } from './tls/certificate.ts';
+export { newCa, pemOf } from './tls/identity.ts';

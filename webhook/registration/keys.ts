@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives all replicas the same keys through their shared Secret: the key that signs records, and the key of a ledger in PostgreSQL. The
 // first replica stores its keys there, and the others copy them into their state folders.
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AttestError, generateKeyPair } from '../../attest/index.ts';
+import { FIRST_LOG_KEY } from '../../attest/ledger/files.ts';
 import type { Notifier } from '../../project/host.ts';
 import { keyOf, type OpenedKey } from '../../project/keys.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
@@ -31,6 +33,7 @@ export function openSharedKeys(
   { warn }: Pick<Notifier, 'warn'>,
 ): SharedKeys {
   const [recordFile, ledgerFile] = [join(state, RECORD_KEY), join(state, LEDGER_KEY)];
+  const firstFile = join(state, FIRST_LOG_KEY);
   let inUse: string | undefined;
   const fetchLedgerKey = async (): Promise<void> => {
     if ((await readStateFile(ledgerFile)) !== undefined) return;
@@ -46,6 +49,9 @@ export function openSharedKeys(
     ] as const)
       if (own !== undefined && content.field(name) === undefined) await secret.share(name, async () => own);
     if (url !== undefined) await fetchLedgerKey();
+    // The ledger exists now. If it is ever lost, a new one must not continue under its key and name.
+    if (content.field(FIRST_LOG_KEY) !== undefined)
+      await (await secret.read()).write({ [FIRST_LOG_KEY]: undefined });
   };
   return {
     restore,
@@ -68,9 +74,11 @@ export function openSharedKeys(
     withLedgerKey: async (open) => {
       for (let waited = 0; ; waited += 1) {
         if (url !== undefined) await fetchLedgerKey();
+        const first = (await secret.read()).field(FIRST_LOG_KEY);
+        if (first !== undefined) await createStateFile(firstFile, first);
         try {
           // This replica shares its own ledger key only later, in `restore`, when the database has accepted that key.
-          return await open();
+          return await open().finally(() => rm(firstFile, { force: true }));
         } catch (error) {
           const lacksKey =
             url !== undefined && error instanceof AttestError && error.code === 'KEY_UNREADABLE';

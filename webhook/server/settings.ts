@@ -29,6 +29,8 @@ export interface WebhookSettings
   readonly readers?: number;
   /** How often policies are loaded again, in milliseconds. Undefined: they are loaded only once. */
   readonly refreshMs: number | undefined;
+  /** The file that `install` changes together with the Project. Absent if the server was started in another way. */
+  readonly revisionFile?: string | undefined;
   /** Where and how often signed checkpoints of the ledger are published. Undefined: never. */
   readonly publishing: CheckpointSchedule | undefined;
   /** The cluster of the server. Absent if the server never calls the API server. */

@@ -79,7 +79,8 @@ function delivererOf(
   ];
 }
 
-function freeName(text: string, taken: Set<string>): string {
+/** A name for a deliverer that is made of this text and is not taken yet. */
+export function freeName(text: string, taken: Set<string>): string {
   const stem =
     text
       .toLowerCase()

@@ -29,6 +29,8 @@ signedProject:
   namespaceLists: []
 # The text of the files that the Project names, by their path from the Project file, such as policies/owner.rego or countersign.lock.
 files: {}
+# Set by countersign install: a digest of "project" and "files". The server reloads at once when it changes, and reports it in its Secret.
+revision: ""
 # The parameters of the rules of "baseline", by rule. Only without a Project, because a Project has its own.
 parameters: {}
 # The name of this cluster, if environments of the Project name a cluster.
@@ -72,6 +74,9 @@ exemptNamespaces: []
 bootstrapNamespaces: []
 # Kinds that the webhook evaluates besides the usual ones and those that the policies name, as KIND.GROUP.
 judgeKinds: []
+
+# Further names in the certificate of the server, such as an address that you route to its Service.
+hosts: []
 
 # The server listens on IPv6 and IPv4. Its Services get each family that the cluster has; SingleStack gives them only the first.
 ipFamilyPolicy: PreferDualStack

@@ -12,11 +12,17 @@
 {{- range concat (.Values.exemptNamespaces | default list) (.Values.bootstrapNamespaces | default list) | uniq }}
 - --exempt-namespace={{ . }}
 {{- end }}
+{{- range .Values.hosts }}
+- {{ printf "--host=%s" . | quote }}
+{{- end }}
 {{- range .Values.judgeKinds }}
 - --judge-kind={{ . }}
 {{- end }}
 {{- if .Values.project }}
 - --project=/etc/project/countersign.yaml
+{{- if .Values.revision }}
+- --revision-file=/etc/project/countersign.revision
+{{- end }}
 {{- else if (.Values.signedProject).reference }}
 {{- with .Values.signedProject }}
 - {{ printf "--project=%s" .reference | quote }}
@@ -210,6 +216,9 @@
     items:
       {{- if .Values.project }}
       - {key: countersign.yaml, path: countersign.yaml}
+      {{- if .Values.revision }}
+      - {key: countersign.revision, path: countersign.revision}
+      {{- end }}
       {{- end }}
       {{- range $path, $_ := .Values.files }}
       - {key: {{ include "countersign.fileKey" $path | quote }}, path: {{ quote $path }}}

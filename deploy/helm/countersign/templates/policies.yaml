@@ -23,6 +23,7 @@ data:
   {{- /* A JSON string keeps each byte, so that digests are the same as in pipelines. */}}
   {{- $data := dict }}
   {{- with .Values.project }}{{ $_ := set $data "countersign.yaml" . }}{{ end }}
+  {{- with .Values.revision }}{{ $_ := set $data "countersign.revision" . }}{{ end }}
   {{- range $path, $text := .Values.files }}{{ $_ := set $data (include "countersign.fileKey" $path) $text }}{{ end }}
   {{- range $key, $text := $data }}
   {{ quote $key }}: {{ toJson $text }}
