@@ -660,7 +660,7 @@ components:
       properties:
         code:
           type: string
-          description: The rule of a finding, or one of `approval.missing`, `check.needed`, `approval.rejected`, `record.unverified`, `record.revoked`, `record.expired`, `record.superseded`, `record.refused`, `record.audit`, `statement.revoked`, `statement.unverified` and `findings`.
+          description: The rule of a finding, or one of `approval.missing`, `release.pending`, `check.needed`, `approval.rejected`, `record.unverified`, `record.revoked`, `record.expired`, `record.superseded`, `record.refused`, `record.audit`, `statement.revoked`, `statement.unverified` and `findings`.
         message:
           type: string
           description: For a finding this is the title of its rule, because records hold no messages.
@@ -1183,6 +1183,10 @@ components:
           type: string
           format: date-time
           description: When the server last compared everything.
+        asOf:
+          type: string
+          format: date-time
+          description: When the server last signed a statement. Later drift is unknown if it has stopped.
         count:
           type: integer
           description: The number of objects with drift. `objects` has at most 500.

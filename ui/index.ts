@@ -3,7 +3,7 @@
 // - site/ has the shared interfaces. open.ts opens the data that all pages read, and sections.ts lists the sections.
 // - server/ runs the thread and handles HTTP. access/ authenticates visitors.
 // - records/ indexes the ledger. people/, changes/, cluster/, diff/ and health/ compute data for the pages, and jobs/ runs long work.
-// - overview/, deployments/, decisions/, approvals/, compliance/, policies/, ledger/ and live/ are the sections.
+// - overview/, deployments/, review/, search/, decisions/, approvals/, compliance/, policies/, ledger/ and live/ are the sections.
 // `startUi` starts the web UI. `exposureOf` refuses settings that would expose it unsafely. The `read…` functions serve commands.
 // `hasLogin` says whether people can log in, and `CALLBACK_PATH` is the redirect path to register at their provider.
 export { CALLBACK_PATH, hasLogin } from './access/index.ts';

@@ -9,6 +9,8 @@ import { ledgerSection } from './ledger/index.ts';
 import { liveSection } from './live/index.ts';
 import { overviewSection } from './overview/index.ts';
 import { policiesSection } from './policies/section.ts';
+import { reviewSection } from './review/index.ts';
+import { searchSection } from './search/index.ts';
 import type { Section, Site } from './site/index.ts';
 
 // biome-ignore format: one row for each section
@@ -16,6 +18,8 @@ const SECTIONS: readonly ((site: Site) => Section)[] = [
   liveSection,
   ledgerSection,
   deploymentsSection,
+  reviewSection,
+  searchSection,
   approvalsSection,
   decisionsSection,
   complianceSection,

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// Drafts the statements that people sign: approvals, rejections, waivers and revocations. A draft's `checkSigner` refuses a person whose
-// signature would not count.
+// Drafts the statements that people sign: approvals, rejections, waivers, break-glass and revocations. A draft's `checkSigner` refuses a
+// person whose signature would not count.
 
 import {
   type AnySignedStatement,
+  environmentDigest,
   isWaivable,
   lengthFault,
   type Predicates,
@@ -206,5 +207,65 @@ export function revocationDraft(
           `ask ${target.person} to revoke it, or change the objects`,
         );
     },
+  };
+}
+
+/** The revocation of a set, with its records and approvals. `set` and `record` are digests in hex. */
+export const setRevocationDraft = (
+  {
+    set,
+    record,
+    reason,
+  }: { readonly set: string; readonly record?: string | undefined; readonly reason: string },
+  { environment, now }: DraftContext,
+): Draft<'set-revocation'> => ({
+  kind: 'set-revocation',
+  subject: [{ name: 'set.txt', digest: { sha256: set } }],
+  predicate: {
+    environment: environment.name,
+    reason,
+    time: now.toISOString(),
+    ...(record === undefined ? {} : { record: { sha256: record } }),
+  },
+});
+
+/** The longest break-glass, unless the environment says otherwise. */
+export const BREAK_GLASS_HOURS = 4;
+
+/** A break-glass for some users, or without any for everybody. @throws {UsageError} if a user is not an exact name */
+export function breakGlassDraft(
+  {
+    incident,
+    until,
+    reason,
+    users: named,
+  }: {
+    readonly incident: string;
+    readonly until: string;
+    readonly reason: string | undefined;
+    readonly users: readonly string[];
+  },
+  context: DraftContext,
+): Draft<'break-glass'> {
+  const { name, breakGlass } = context.environment;
+  const users = [...new Set(named)].sort();
+  const inexact = users.find((user) => user === '' || user.includes('*'));
+  if (inexact !== undefined)
+    throw new UsageError(
+      `--user ${JSON.stringify(inexact)} must be the exact name of a user`,
+      'kubectl auth whoami prints your name; repeat --user for each user',
+    );
+  return {
+    kind: 'break-glass',
+    subject: [{ name: 'environment.txt', digest: { sha256: environmentDigest(name) } }],
+    predicate: {
+      environment: name,
+      incident,
+      ...(users.length === 0 ? {} : { users }),
+      time: context.now.toISOString(),
+      until,
+      ...(reason === undefined ? {} : { reason }),
+    },
+    checkSigner: onlyFrom(breakGlass?.from ?? [], 'use break-glass', context),
   };
 }

@@ -104,8 +104,7 @@ suite('the web UI of replicas that share a ledger in PostgreSQL', () => {
 
     bob = openClient(second.pages);
     const page = await bob.logIn('bob', `/ui/decisions/${id}`);
-    const [, address = ''] = /href="([^"]+)">Review and approve/.exec(page.text) ?? [];
-    expect(await approve(bob, address)).toContain('Your approval is signed');
+    expect(await approve(bob, page.url)).toContain('Your approval is signed');
 
     await pollUntil('200 pending check-again', first, id);
     expect((await check(first)).exit).toBe(0);

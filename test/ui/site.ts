@@ -186,6 +186,12 @@ export function visit(
   throw new Error(`no route has the address ${address}`);
 }
 
+/** Calls the route for an address, and follows its redirects. */
+export async function follow(section: Section, address: string, visitor?: Visitor): Promise<Reply> {
+  const reply = await visit(section, address, visitor);
+  return reply.kind === 'redirect' ? follow(section, reply.to, visitor) : reply;
+}
+
 /** The HTML of a page, the text of a CSV file, or JSON. */
 export function bodyOf(reply: Reply): string {
   if (reply.kind === 'page') return html`${reply.main}`.text;

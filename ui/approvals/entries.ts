@@ -99,7 +99,7 @@ export function waitingEntries({ changes, requests }: ApprovalEntries): readonly
           ...{
             time: isoTime(since),
             role,
-            href: ADDRESSES.approval(environment, set),
+            href: ADDRESSES.change(environment, set),
             requester,
             missing: count - given.length,
             able,
@@ -234,7 +234,7 @@ export async function withChangeDetails(site: Site, entry: ApprovalEntry): Promi
     ...entry,
     name: change.name,
     requester: change.requester,
-    href: ADDRESSES.approval(environment, subject),
+    href: ADDRESSES.change(environment, subject),
   };
   const excluded = change.approvals.roles
     .find(({ role }) => role === entry.role)

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section of the web UI in which people approve, reject and waive, and `GET /v1/approvals`.
 // - entries.ts lists open requests and signed answers, for pages/list.ts and api.ts. subjects.ts finds the subject of a URL.
-// - pages/ shows changes, waivers and statements, each with its form.
+// - pages/ shows waivers and statements, each with its form. pages/answer.ts has the forms on the page of a change.
 // - sign/ turns a form into a statement (plans.ts), shows its bytes, and verifies and stores the signed file (flow.ts).
-import type { Section, Site } from '../site/index.ts';
+import type { Route, Section, Site } from '../site/index.ts';
 import { approvalsApi } from './api.ts';
-import { changeApprovalPage } from './pages/change.ts';
 import { approvalsPage } from './pages/list.ts';
 import { statementFile, statementPage } from './pages/statement.ts';
 import { APPROVALS_STYLE } from './pages/style.ts';
@@ -14,7 +13,13 @@ import { waiverPage } from './pages/waiver.ts';
 import { openSigningFlow } from './sign/flow.ts';
 import { changePlan, requestPlan, revocationPlan, waiverPlan } from './sign/plans.ts';
 
-const CHANGE = '/ui/approvals/:environment/changes/:set';
+export { type ApprovalEntry, answersIn, newestFirst, withChangeDetails } from './entries.ts';
+export { answerSection } from './pages/answer.ts';
+export { answersTable, incompleteNotices, wordsPart } from './pages/parts.ts';
+export { type ChangeSubject, changeAt } from './subjects.ts';
+
+/** The forms on the page of a change post to its address. The second address is that of earlier releases. */
+const CHANGES = ['/ui/changes/:environment/:set', '/ui/approvals/:environment/changes/:set'];
 const WAIVER = '/ui/approvals/:environment/waivers/:id';
 const WAIVE = '/ui/approvals/:environment/waive';
 const STATEMENT = '/ui/approvals/:environment/statements/:id/:person';
@@ -25,8 +30,9 @@ export function approvalsSection(site: Site): Section {
     style: APPROVALS_STYLE,
     routes: [
       { method: 'GET', path: '/ui/approvals', handle: (visit) => approvalsPage(site, visit) },
-      { method: 'GET', path: CHANGE, handle: (visit) => changeApprovalPage(site, visit) },
-      { method: 'POST', path: CHANGE, handle: (visit) => answer(visit, changePlan) },
+      ...CHANGES.map(
+        (path): Route => ({ method: 'POST', path, handle: (visit) => answer(visit, changePlan) }),
+      ),
       { method: 'GET', path: WAIVER, handle: (visit) => waiverPage(site, visit) },
       { method: 'POST', path: WAIVER, handle: (visit) => answer(visit, waiverPlan) },
       { method: 'GET', path: WAIVE, handle: (visit) => waivePage(site, visit) },

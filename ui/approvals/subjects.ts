@@ -7,8 +7,8 @@ import { type ApprovedOutline, outlineOf } from '../../engine/approvals/outline.
 import { SEVERITIES } from '../../engine/evaluate/decide/finding.ts';
 import { EngineError } from '../../engine/index.ts';
 import { type DecisionPredicate, decisionOf, type RecordedFinding } from '../../engine/record/predicate.ts';
-import { listedIn } from '../changes/listing.ts';
-import { proverFor, readAndVerify } from '../decisions/index.ts';
+import { listedIn, requestedListing } from '../changes/listing.ts';
+import { proverFor, readAndVerify, type VerifiedDecision } from '../decisions/index.ts';
 import { type WaiverRequest, waiverRequests } from '../people/index.ts';
 import {
   type ApprovalState,
@@ -49,6 +49,8 @@ export interface ChangeSubject {
   readonly outline?: ApprovedOutline | undefined;
   /** The approvals that a new check would count. */
   readonly approvals: ApprovalState;
+  /** That record with its proof. Undefined if it comes from a change bundle, or if the ledger has lost it. */
+  readonly proved: VerifiedDecision | undefined;
   /** Why that record does not verify; undefined if it does. */
   readonly fault: string | undefined;
 }
@@ -59,19 +61,20 @@ export async function changeAt(site: Site, visit: SubjectRequest): Promise<Chang
   const change = /^[0-9a-f]{64}$/.test(set) ? await site.changes.find(environment, set) : undefined;
   const decision = change && (await site.changes.detailOf(change))?.decision;
   if (change === undefined || decision === undefined) throw notFound('the change');
-  const [approvals, fault] = [await site.people.approvalsOf(decision), await faultOf(site, change)];
-  const listed = decision.set.heading && listedIn(decision, site.place.state);
-  return { change, decision, approvals, fault, outline: listed && outlineOf(listed) };
+  const [approvals, proved] = [await site.people.approvalsOf(decision), await provedOf(site, change)];
+  // A record without a ledger entry comes from a change bundle, which the server has already verified.
+  const lost = change.entry === undefined ? undefined : 'the ledger no longer has this record';
+  const listed =
+    decision.set.heading && listedIn(decision, site.place.state, await requestedListing(site, decision));
+  const fault = proved === undefined ? lost : proved.proof.fault;
+  return { change, decision, approvals, proved, fault, outline: listed && outlineOf(listed) };
 }
 
-/** Verifies the record of a change. A record without a ledger entry comes from a change bundle, which the server has already verified. */
-async function faultOf(site: Site, { environment, entry }: Change): Promise<string | undefined> {
+async function provedOf(site: Site, { environment, entry }: Change): Promise<VerifiedDecision | undefined> {
   if (entry === undefined) return undefined;
   // The index lists the newest first, so the first record before `entry + 1` is that entry, if it still exists.
   const [indexed] = site.records.list({ scope: [environment] }, { limit: 1, before: entry + 1 }).records;
-  const proved =
-    indexed?.entry === entry ? await readAndVerify(site, indexed, await proverFor(site)) : undefined;
-  return proved === undefined ? 'the ledger no longer has this record' : proved.proof.fault;
+  return indexed?.entry === entry ? readAndVerify(site, indexed, await proverFor(site)) : undefined;
 }
 
 export interface WaiverSubject {

@@ -14,6 +14,14 @@ import { approvalSteps, approvalsAtRelease, releaseStep } from './steps.ts';
 /** In these stages the latest check decides, so an earlier release of the same set is left out of the steps. */
 const BEFORE_RELEASE: readonly Stage[] = ['denied', 'waiting', 'rejected', 'approved', 'unverified'];
 
+const DEPLOY_AGAIN = 'request it again with countersign deploy';
+
+/** Nobody checks or publishes a change that `deploy` has requested, so these replace the remedies of its stages. */
+const REQUEST_REMEDIES: Readonly<Partial<Record<Stage, string | undefined>>> = {
+  ...{ released: undefined, expired: DEPLOY_AGAIN, refused: DEPLOY_AGAIN, unverified: DEPLOY_AGAIN },
+  revoked: 'deploy another version',
+};
+
 /** Builds a change from its latest check, release and approvals; undefined if no check can be read. `way` is its history. */
 export async function assembleChange(context: ChangeContext, set: string): Promise<Change | undefined> {
   const ref = latestCheckOf(context, set);
@@ -37,6 +45,9 @@ export async function assembleChange(context: ChangeContext, set: string): Promi
   const { project, group, team } = named.indexed ?? indexedRecordOf(context.site, named.statement);
   const { application } = decision.scope;
   const [since, requester] = [isoTime(firstTimeOf(context, latest)), decision.requester?.id];
+  const isRequested = context.requests.has(set);
+  const next =
+    remedy !== undefined && isRequested && stage in REQUEST_REMEDIES ? REQUEST_REMEDIES[stage] : remedy;
   const checked: ChangeStep = {
     step: 'checked',
     text: 'checked',
@@ -52,12 +63,13 @@ export async function assembleChange(context: ChangeContext, set: string): Promi
     ...(group !== undefined && { group }),
     ...(team !== undefined && { team }),
     ...(requester !== undefined && { requester }),
+    ...(isRequested && { isRequested }),
     decision: latest.decision.id,
     ...(latest.indexed && { entry: latest.indexed.entry }),
     since,
     stage,
     note,
-    ...(remedy !== undefined && { remedy }),
+    ...(next !== undefined && { remedy: next }),
     ...(successor !== undefined && { successor }),
     way: [checked, ...approvalSteps(approvals), ...(release ? [releaseStep(release)] : []), ...steps],
     approvals,

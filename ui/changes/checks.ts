@@ -9,7 +9,7 @@ import { type DecisionPredicate, decisionOf } from '../../engine/record/predicat
 import { isSignedBy } from '../../project/ledger/timeline.ts';
 import type { IndexedRecord, PublishedSet, Site } from '../site/index.ts';
 import type { TrustedRecordKeys } from './keys.ts';
-import { listedIn } from './listing.ts';
+import { listedIn, requestedListing } from './listing.ts';
 import { openLruCache } from './lru_cache.ts';
 import { openPauses } from './pause.ts';
 
@@ -61,7 +61,8 @@ const MOST_BYTES = 16 * 1024 * 1024;
 const BYTES_OF_OBJECT = 150;
 
 /** A change bundle is a release, because the server has verified it. A ledger record is one if `keys` trusts its signer at its time. */
-export function openChecks({ records, server, place }: Omit<Site, 'changes'>): ReadCheck {
+export function openChecks(site: Omit<Site, 'changes'>): ReadCheck {
+  const { records, server, place } = site;
   const cache = openLruCache<CheckContent>(MOST_BYTES);
   /** Equal public keys share one array, because `isSignedBy` caches the parsed key by that array. */
   const signers = openLruCache<Uint8Array>(100);
@@ -75,7 +76,10 @@ export function openChecks({ records, server, place }: Omit<Site, 'changes'>): R
     const key = signers.get(name) ?? row.publicKey;
     signers.set(name, key);
     const isSigned = decision.verdict === 'allow' && isSignedBy(row, [key]);
-    const outline = outlineOf(decision, listedIn(decision, place.state));
+    const outline = outlineOf(
+      decision,
+      listedIn(decision, place.state, await requestedListing(site, decision)),
+    );
     return { statement: row.payload, decision, outline, signer: isSigned ? key : undefined };
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The input from which the web UI computes the changes of one environment, and the limits for trusting the index of the ledger.
 import type { AnySignedStatement } from '../../engine/approvals/index.ts';
+import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
 import type { ClusterTimeline } from '../../reports/summary/drift.ts';
 import type { RecordIndex, Site } from '../site/index.ts';
 import type { CheckRecord, CheckRef } from './checks.ts';
@@ -18,6 +19,8 @@ export interface ChangeContext {
   readonly keys: TrustedRecordKeys;
   /** The change bundles that the record sources have for the environment. */
   readonly published: PublishedBundles;
+  /** The changes that `deploy` has requested for the environment, by their set. */
+  readonly requests: ReadonlyMap<string, ChangeSummary>;
   /** The statements that people have signed for the environment. */
   readonly signed: readonly AnySignedStatement[];
   /** The most recently active cluster comes first. */

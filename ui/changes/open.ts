@@ -4,7 +4,16 @@
 import { at, textsAt } from '../../base/json/fields.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
 import { isInForce } from '../../engine/delivery/timeline/timeline.ts';
-import type { Change, ChangeDetail, Changes, Scope, Site } from '../site/index.ts';
+import { readListing } from '../../engine/record/listing.ts';
+import {
+  type Change,
+  type ChangeDetail,
+  type Changes,
+  type RequestContent,
+  type Scope,
+  type Site,
+  sees,
+} from '../site/index.ts';
 import { lastApprovedIn, pendingIn, runningIn } from './current.ts';
 import { historyAt } from './earlier.ts';
 import { latestCheckOf, nearestOf, otherVersionsOf, releaseOf } from './history.ts';
@@ -13,6 +22,8 @@ import { WAIT_MS } from './stage.ts';
 import { stalledIn } from './stalled.ts';
 import { eventsAt } from './timelines.ts';
 import { type EnvironmentView, openViews } from './view.ts';
+
+const MOST_ALIKE = 20;
 
 /** Nothing is read before the first call. Each method rejects with {AttestError} LEDGER_* */
 export function openChanges(site: Omit<Site, 'changes'>): Changes {
@@ -28,6 +39,24 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
   return {
     list: (query) => listChanges(site.records, views, query),
     find: async (environment, set) => (await views.of(environment)).change(set),
+    async withId(scope, digits) {
+      const checked = site.records.list(
+        { scope, isLatestCheck: true, setPrefix: digits },
+        { limit: MOST_ALIKE },
+      ).records;
+      const bundled = [...(await views.published())].flatMap(([environment, { bySet }]) =>
+        sees(scope, environment)
+          ? [...bySet.keys()].filter((set) => set.startsWith(digits)).map((set) => ({ environment, set }))
+          : [],
+      );
+      const changes = new Map<string, Change>();
+      for (const { environment, set = '' } of [...checked, ...bundled]) {
+        const change =
+          environment === undefined ? undefined : await (await views.of(environment)).change(set);
+        if (change !== undefined && changes.size < MOST_ALIKE) changes.set(`${set} ${environment}`, change);
+      }
+      return [...changes.values()];
+    },
     async waiting(scope) {
       const changes: Change[] = [];
       for (const name of environmentsWithPending(scope))
@@ -50,11 +79,11 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
     },
     statementOf: async ({ environment, set }) => (await checkOf(await views.of(environment), set))?.statement,
     detailOf: async ({ environment, set }) => detailOf(await views.of(environment), set),
-    // The JSON of each object, by id. Undefined unless the server has a valid change bundle of the set.
     async objectsOf({ environment, set }) {
       const record = (await views.of(environment)).published.bySet.get(set)?.[0]?.record;
       const bundle = record === undefined ? undefined : await site.server?.approvedSet(record);
-      if (bundle === undefined || bundle.refusal !== undefined) return undefined;
+      if (bundle === undefined || bundle.refusal !== undefined)
+        return objectsIn(await site.server?.requestContent(environment, set));
       return new Map([...bundle.objects].map(([id, { json }]) => [id, json]));
     },
     refused: async (environment) => (await views.of(environment)).published.refused,
@@ -65,6 +94,12 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
       (await eventsAt(site.records, entry, (await views.of(environment)).keys)) !== undefined,
     close: async () => views.close(),
   };
+}
+
+/** Each line of a request's objects belongs to the same line of its listing. The diff compares each object with its digest in the record. */
+function objectsIn(content: RequestContent | undefined): ReadonlyMap<string, Uint8Array> | undefined {
+  const [lines, listed] = [content?.objects.split('\n'), content && readListing(content.listing)];
+  return listed && new Map(listed.objects.map(({ id }, index) => [id, Buffer.from(lines?.[index] ?? '')]));
 }
 
 async function checkOf(view: EnvironmentView, set: string) {

@@ -30,15 +30,15 @@ const termsOf = ({
     value === undefined ? [] : `${index} ${value}`,
   );
 
-/** Sums up what the webhook's timelines and the change bundles say about a set. A cached change is used only while this stays the same. */
-function fingerprintOf({ timelines, published }: ChangeContext, set: string): string {
+/** Sums up what the webhook's timelines, the change bundles and the request say about a set. A cached change needs the same sum. */
+function fingerprintOf({ timelines, published, requests }: ChangeContext, set: string): string {
   const events = timelines.map(({ timeline: { started, replaced, reported, revoked } }) => [
     ...[started, replaced, reported].map((map) => map.get(set)?.time),
     reported.get(set)?.summary,
     revoked.size,
   ]);
   const bundles = (published.bySet.get(set) ?? []).map(({ record, revoked }) => [record, revoked?.message]);
-  return [events, bundles].join(' ');
+  return [events, bundles, requests.get(set)?.state].join(' ');
 }
 
 /**

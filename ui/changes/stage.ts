@@ -6,7 +6,7 @@ import { isApprovalRule } from '../../engine/approvals/approval.ts';
 import { setRevocationRefusal as revokedBy, revokedSets } from '../../engine/approvals/index.ts';
 import { CHECK_AGAIN } from '../../engine/delivery/bundle/record.ts';
 import { isInForce } from '../../engine/delivery/timeline/timeline.ts';
-import { plural } from '../../reports/html/report/words.ts';
+import { capitalised, plural } from '../../reports/html/report/words.ts';
 import type { ApprovalState, Stage } from '../site/index.ts';
 import { stageFromAdmissions } from './admitted.ts';
 import type { CheckRecord } from './checks.ts';
@@ -42,7 +42,10 @@ export async function decideStage(
   const revoked = release && (current || latest.isAllow) ? revocationOf(context, release) : undefined;
   if (current !== undefined)
     return revoked ? { ...revoked, steps: [...(current.steps ?? []), ...(revoked.steps ?? [])] } : current;
-  const result = revoked ?? (await stageFromCheck(context, { latest, release, approvals }));
+  const result =
+    revoked ??
+    stageFromRequest(context, latest) ??
+    (await stageFromCheck(context, { latest, release, approvals }));
   return ENDED_BY_NEWER.includes(result.stage)
     ? { ...result, successor: (await replacementOf(context, latest))?.set }
     : result;
@@ -50,6 +53,27 @@ export async function decideStage(
 
 /** A change in these stages keeps its stage when a newer check replaces it, but then gets a successor and no longer counts as blocked. */
 const ENDED_BY_NEWER: readonly Stage[] = ['denied', 'rejected', 'revoked'];
+
+/** The end of a change that `deploy` requested and the server never released. The ledger alone does not show it. */
+function stageFromRequest(
+  { requests }: ChangeContext,
+  { set, isAllow }: CheckRecord,
+): StageResult | undefined {
+  const own = requests.get(set);
+  if (isAllow || own === undefined) return undefined;
+  if (own.state === 'revoked' || own.state === 'expired')
+    return { stage: own.state, note: `${capitalised(own.note)}.` };
+  if (own.state !== 'superseded') return undefined;
+  const [next] = [...requests.values()]
+    .filter((one) => one.application === own.application && one.set !== set && one.time >= own.time)
+    .sort((a, b) => a.time.localeCompare(b.time));
+  return {
+    stage: 'superseded',
+    note: 'A newer request has superseded it, so it is never released.',
+    successor: next?.set,
+    steps: [{ step: 'superseded', text: 'superseded', ...(next && { time: next.time }) }],
+  };
+}
 
 async function stageFromCheck(
   context: ChangeContext,
@@ -151,7 +175,9 @@ async function pendingStage(
     const people = listedNames(approvals.rejections.map(({ person }) => person));
     return { stage: 'rejected', note: `It was rejected by ${people}.` };
   }
-  const newer = await replacementOf(context, latest);
+  // Only a newer request supersedes a requested change, and a check does not.
+  const isRequested = context.requests.has(latest.set);
+  const newer = isRequested ? undefined : await replacementOf(context, latest);
   if (newer !== undefined)
     return replacedStage(newer, 'A newer change was checked before this one was released.');
   if (context.now - latest.time > WAIT_MS)
@@ -160,6 +186,8 @@ async function pendingStage(
       note: `Nobody has checked it for ${WAIT_DAYS} days, so it no longer waits.`,
       remedy: 'check it again if it is still wanted',
     };
+  if (approvals.state !== 'waiting' && isRequested)
+    return { stage: 'approved', note: 'It has its approvals, and the server releases it by itself.' };
   if (approvals.state !== 'waiting')
     return {
       stage: 'approved',

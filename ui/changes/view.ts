@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Caches the changes of each environment for the web UI. A view is rebuilt when the ledger, the Project or a signed statement changes, and
-// at least every 30 seconds.
+// Caches the changes of each environment for the web UI. A view is rebuilt when the ledger, the Project, a request or a signed statement
+// changes, and at least every 30 seconds.
 import { isProtected } from '../../engine/config/delivery.ts';
 import type { SignedDrift } from '../../reports/summary/summary.ts';
 import type { Change, RecordFilter, Site } from '../site/index.ts';
@@ -82,6 +82,7 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
   /** Returns the last view while its cache key (`mark`) and the trusted keys are the same. Otherwise it builds the next one. */
   async function of(environment: string): Promise<EnvironmentView> {
     const [keys, now] = [await keysNow(), site.host.now().getTime()];
+    const requests = ((await site.server?.requests()) ?? []).filter((one) => one.environment === environment);
     const requiresRecord =
       keys.project?.environments.some((one) => one.name === environment && isProtected(one)) === true;
     const slot = slots.get(environment) ?? {
@@ -89,7 +90,8 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
       settled: openSettled(),
     };
     slots.set(environment, slot);
-    const [mark, before] = [cacheKeyOf(environment, requiresRecord, now), slot.last];
+    const states = requests.map(({ set, state }) => `${set}:${state}`);
+    const [mark, before] = [`${cacheKeyOf(environment, requiresRecord, now)} ${states}`, slot.last];
     if (before?.mark === mark && before.keys === keys) return before.view;
     const read = async (): Promise<EnvironmentView> => {
       // The views of an environment are built one at a time, because they share the reader of timelines.
@@ -100,6 +102,7 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
       const context: ChangeContext = {
         ...{ site, environment, keys, now, imagesAt, hasNoHoles, isProtected: requiresRecord },
         published: (await published()).get(environment) ?? NOTHING_PUBLISHED,
+        requests: new Map(requests.map((one) => [one.set, one])),
         signed: (await site.people.gathered(environment)).signed,
         timelines: requiresRecord ? watched : [],
         watched,

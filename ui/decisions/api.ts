@@ -6,11 +6,12 @@ import { isBlocking } from '../../reports/html/report/words.ts';
 import { ADDRESSES, notFound, type Reply, type Site, type Visit } from '../site/index.ts';
 import { findDecision, type VerifiedDecision } from './lookup.ts';
 import { ruleTitle } from './rules.ts';
-import { type DecisionStatus, decisionStatusOf, type StatusCause } from './status.ts';
+import { type DecisionStatus, decisionStatusOf, requestOf, type StatusCause } from './status.ts';
 
 /** The next step of a pipeline. */
 const NEXT = {
   'approval.missing': 'wait',
+  'release.pending': 'wait',
   'check.needed': 'check-again',
   'record.expired': 'check-again',
   'statement.revoked': 'check-again',
@@ -38,7 +39,9 @@ export async function decisionApi(site: Site, visit: Visit): Promise<Reply> {
   // `status.by` is the record that decides now: this one, or a later check of the same set if this one waited for approvals.
   const status = await decisionStatusOf(site, own);
   const { id, phase, verdict, time, scope, set } = own.decision;
-  const next = status.reason === undefined ? 'apply' : NEXT[status.reason.code];
+  const usual = status.reason === undefined ? 'apply' : NEXT[status.reason.code];
+  // A check does not renew a change that `deploy` has requested.
+  const next = usual === 'check-again' && (await requestOf(site, own.decision)) ? 'stop' : usual;
   const reasons = reasonsOf(site, status);
   const value = {
     id,

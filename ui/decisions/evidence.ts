@@ -15,7 +15,7 @@ import {
 import { imageText } from '../changes/index.ts';
 import { objectLabel } from '../diff/index.ts';
 import { ADDRESSES } from '../site/index.ts';
-import type { DecisionView } from './view.ts';
+import type { RecordView } from './view.ts';
 
 type Fact = readonly [string, Part];
 
@@ -23,12 +23,12 @@ const MOST_IMAGES = 50;
 const MOST_STATEMENTS = 20;
 
 /** `evidence` has id tokens and attestations ("statements"). `inventory` is about the cluster's other objects, which rules can read. */
-export function evidenceSection(view: DecisionView): Part {
+export function evidenceSection(view: RecordView): Part {
   const { evidence, omittedEvidence = [], change, requester, existing = [], inventory } = view.decision;
   const tokens = (evidence ?? []).filter((one): one is RecordedToken => 'token' in one);
   const statements = (evidence ?? []).filter((one): one is RecordedStatement => !('token' in one));
   const rows: readonly Fact[] = [
-    ...(change === undefined
+    ...(change?.id === undefined
       ? []
       : [
           [
@@ -112,7 +112,7 @@ function statementPart({ predicateType, signer, digest, at }: RecordedStatement)
 const RELATIONS: Readonly<Record<string, string>> = { approval: 'Approved by', previous: 'Earlier record' };
 
 /** One row for each relation of the record. The approving and the previous record become links if the visitor may see them. */
-function relationFacts({ site, visitor, decision }: DecisionView): readonly Fact[] {
+function relationFacts({ site, visitor, decision }: RecordView): readonly Fact[] {
   return relationsOf(decision).map(([name, text]) => {
     const digest =
       name === 'approval'

@@ -5,6 +5,7 @@
 import { isApprovalRule, isWaivable } from '../../engine/approvals/index.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
 import { type Finding, type FindingObject, objectId } from '../../engine/evaluate/decide/finding.ts';
+import { isSetNotice } from '../../engine/evaluate/decide/notices.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import type { ExplainedObject, FindingExplanation } from '../../reports/explain/findings.ts';
 import { diffLinesPart, html, type Part, plural, section } from '../../reports/html/parts/index.ts';
@@ -14,10 +15,12 @@ import { objectsList } from '../../reports/html/report/objects.ts';
 import { rulesPart } from '../../reports/html/report/rules.ts';
 import { objectName } from '../../reports/html/report/words.ts';
 import { linesAround } from '../../reports/html/yaml/index.ts';
+import { waiverRequests } from '../people/index.ts';
 import { ADDRESSES } from '../site/index.ts';
+import { noticeSections } from './notices.ts';
 import { exceptionPart } from './people.ts';
 import { ruleFix, ruleTitle } from './rules.ts';
-import type { DecisionView } from './view.ts';
+import type { RecordView } from './view.ts';
 
 /** The findings of a page. Those about approvals are left out, because the signature lines show them. */
 export interface Findings {
@@ -42,15 +45,19 @@ const MOST_FINDINGS = 200;
  * Adds to each finding its message, from the same index of `explanation.findings`. Each pair of rule and result shows its `share` of
  * findings, and the rest are counted. `arranged` groups by object: `{}` says there are no source files, and `'f'` and `'w'` begin HTML ids.
  */
-export function findingsOf(view: DecisionView): Findings {
+export function findingsOf(view: RecordView): Findings {
   const { decision, explanation } = view;
   const wanted = [...decision.findings.entries()].filter(
-    ([, one]) => !isApprovalRule(one.rule) || one.waiver !== undefined,
+    ([, one]) => !isSetNotice(one) && (!isApprovalRule(one.rule) || one.waiver !== undefined),
   );
   const groups = Map.groupBy(wanted, ([, { rule, result }]) => `${result} ${rule}`);
   const share = wanted.length <= MOST_FINDINGS ? wanted.length : Math.ceil(MOST_FINDINGS / groups.size);
   const explanations = new Map<Finding, FindingExplanation>();
-  const unlisted = new Map(decision.omittedFindings?.map((one) => [`${one.result} ${one.rule}`, one]));
+  const unlisted = new Map(
+    decision.omittedFindings
+      ?.filter((one) => !isSetNotice(one))
+      .map((one) => [`${one.result} ${one.rule}`, one]),
+  );
   for (const [key, group] of groups)
     for (const [position, [index, recorded]] of group.entries()) {
       const explained = explanation.findings[index] ?? {};
@@ -83,7 +90,7 @@ export function findingsOf(view: DecisionView): Findings {
 function findingOf(
   { object, ...recorded }: RecordedFinding,
   explained: FindingExplanation,
-  view: DecisionView,
+  view: RecordView,
 ): Finding {
   const { rule } = recorded;
   const stored = view.explanation.objects.get(object);
@@ -108,7 +115,7 @@ function findingOf(
 }
 
 /** Makes the report's components show lines of the stored objects instead of files, and adds the web UI's links below each finding. */
-function servedOf(view: DecisionView, explanations: ReadonlyMap<Finding, FindingExplanation>): WebUiHooks {
+function servedOf(view: RecordView, explanations: ReadonlyMap<Finding, FindingExplanation>): WebUiHooks {
   const { decision, explanation } = view;
   const storedOf = ({ object }: Finding) => explanation.objects.get(objectId(object));
   return {
@@ -144,7 +151,7 @@ function originOf({ file, start }: ExplainedObject): string {
 }
 
 /** The extras below a finding: the `edit` that fixes it, why it did not deny, and links to its rule and to the waiver form. */
-function moreOf([first]: Group, edit: FindingExplanation['edit'], view: DecisionView): Part {
+function moreOf([first]: Group, edit: FindingExplanation['edit'], view: RecordView): Part {
   const { rule, result, object, waiver, inherited, wouldDeny, exemption } = first;
   const { id, scope } = view.decision;
   const notes = [
@@ -156,8 +163,8 @@ function moreOf([first]: Group, edit: FindingExplanation['edit'], view: Decision
   ];
   const subject = { rule, object: objectId(object), decision: id };
   const waive =
-    result === 'fail' && isWaivable(rule) && scope.environment !== undefined && mayWaive(view)
-      ? html` · <a href="${ADDRESSES.newWaiver(scope.environment, subject)}">Ask for a waiver</a>`
+    result === 'fail' && isWaivable(rule) && scope.environment !== undefined && view.mayWaive
+      ? html` · ${waiverLink(view, scope.environment, subject)}`
       : undefined;
   const fix =
     edit && result !== 'skip'
@@ -166,15 +173,30 @@ function moreOf([first]: Group, edit: FindingExplanation['edit'], view: Decision
   return [fix, notes, html`<p><a href="${ADDRESSES.rule(rule)}">About this rule</a>${waive}</p>`];
 }
 
-/** Whether to offer a waiver: the Project has waivers, the record verifies, and no later check has allowed the set. */
-export const mayWaive = ({ site, proof, isSettled }: DecisionView): boolean =>
-  !isSettled && proof.fault === undefined && site.found()?.project.waivers !== undefined;
+/** The link to the waiver that somebody has already asked for, or else to the form. */
+function waiverLink(
+  { site, gathered }: RecordView,
+  environment: string,
+  finding: Parameters<typeof ADDRESSES.newWaiver>[1],
+): Part {
+  const project = site.found()?.project;
+  const open = (gathered && project && waiverRequests(gathered, project, site.host.now()))?.find(
+    ({ rule, object, state }) =>
+      rule === finding.rule && object === finding.object && (state === 'waiting' || state === 'approved'),
+  );
+  return open
+    ? html`<a href="${ADDRESSES.waiver(environment, open.id)}">A waiver ${open.state === 'waiting' ? 'waits' : 'is approved'}</a>`
+    : html`<a href="${ADDRESSES.newWaiver(environment, finding)}">Ask for a waiver</a>`;
+}
 
 const countOf = ({ objects }: ArrangedFindings): number =>
   objects.flat().reduce((sum, { group }) => sum + group.length, 0);
 
-/** The sections with the findings that block or warn, and with those that were let through. */
-export function findingsSections({ explanation }: DecisionView, { found, passed, unlisted }: Findings): Part {
+/** The sections with the findings that block or warn, with those that were let through, and with the notices. */
+export function findingsSections(
+  { decision, explanation }: RecordView,
+  { found, passed, unlisted }: Findings,
+): Part {
   const omitted = unlisted.map(
     ({ rule, result, count }) =>
       html`<li>${plural(count, 'more finding')} of <a href="${ADDRESSES.rule(rule)}">${rule}</a> (${result})</li>`,
@@ -205,11 +227,12 @@ export function findingsSections({ explanation }: DecisionView, { found, passed,
           'Signed for by people, exempted by the Project, or only recorded.',
           html`<div class="stack">${all === 0 ? lack : undefined}${objectsList(passed, 10)}</div>`,
         ),
+    noticeSections(decision),
   ];
 }
 
 /** The section that lists the rules, also those that found nothing. */
-export function rulesSection({ site, decision, explanation }: DecisionView, { found }: Findings): Part {
+export function rulesSection({ site, decision, explanation }: RecordView, { found }: Findings): Part {
   const codes = [...Object.keys(decision.passed), ...decision.findings.map(({ rule }) => rule)];
   const shipped = codes.flatMap((code) => {
     const title = ruleFix(code) === undefined ? ruleTitle(site, code) : undefined;

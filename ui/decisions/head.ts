@@ -18,7 +18,6 @@ import {
   type SignatureLine,
   timePart,
 } from '../../reports/html/parts/index.ts';
-import { stageMark } from '../changes/index.ts';
 import { objectLabel } from '../diff/index.ts';
 import { approvalLines } from '../people/index.ts';
 import { ADDRESSES } from '../site/index.ts';
@@ -64,11 +63,14 @@ export function verdictTextOf(view: DecisionView): VerdictText {
   if (code === 'approval.rejected') return { kind: 'deny', title: 'Rejected', lead: why };
   if (code === 'record.revoked' || code === 'statement.revoked')
     return { kind: 'deny', title: 'Revoked: this decision allows nothing', lead: why };
+  if ((code === 'record.superseded' || code === 'record.expired') && status.by.decision.verdict !== 'allow')
+    return { kind: 'warn', title: 'Never released', lead: why };
+  if (code === 'release.pending') return { kind: 'waits', title: 'Approved', lead: why };
   if (code === 'record.superseded')
     return {
       kind: 'warn',
       title: 'Allowed, and since superseded',
-      lead: `${why} Going back to this one requires a rollback, or a new check.`,
+      lead: `${why} Going back to this one requires a rollback${view.change?.isRequested ? '' : ', or a new check'}.`,
     };
   if (code === 'record.refused')
     return { kind: 'deny', title: 'Allowed, but the webhook refuses it', lead: why };
@@ -176,21 +178,21 @@ function allowedWords(view: DecisionView): VerdictText {
   };
 }
 
-function timeLimitOf({ status }: DecisionView): Part {
+function timeLimitOf({ status, change }: DecisionView): Part {
   const { startBy } = status.by.decision;
   if (startBy === undefined) return undefined;
   return status.reason?.code === 'record.expired'
-    ? html` The time to start applying it ended on ${timePart(startBy)}, so a new deployment needs a new check.`
+    ? html` The time to start applying it ended on ${timePart(startBy)}, so a new deployment needs a new ${change?.isRequested ? 'request' : 'check'}.`
     : html` It must be applied for the first time by ${timePart(startBy)}.`;
 }
 
-/** The subject of a decision: `shop 2.1.0 to production`, or `Update of Deployment shop/web in production`. */
-export function decisionSubjectOf({ decision, indexed, change }: DecisionView): string {
+/** The subject of a decision: `shop to production`, or `Update of Deployment shop/web in production`. */
+export function decisionSubjectOf({ decision, indexed }: DecisionView): string {
   const { phase, scope, request } = decision;
   const object = indexed.object === undefined ? 'an object' : objectLabel(indexed.object);
   const where =
     scope.environment === undefined ? '' : ` ${phase === 'check' ? 'to' : 'in'} ${scope.environment}`;
-  if (phase === 'check') return `${change?.name ?? scope.application ?? object}${where}`;
+  if (phase === 'check') return `${scope.application ?? object}${where}`;
   if (phase === 'audit') return `Scan of ${object}${where}`;
   const part = request?.subResource === undefined ? '' : ` (${request.subResource})`;
   return `Request to ${scope.operations.join(', ').toLowerCase()} ${object}${part}${where}`;
@@ -198,12 +200,8 @@ export function decisionSubjectOf({ decision, indexed, change }: DecisionView): 
 
 /** The headline and the signature lines. A line's `kind` is its look: `pen` for a proved signer, `open` for a missing one, else `done`. */
 export function headPart(view: DecisionView, { kind, title, lead }: VerdictText): Html {
-  const { change, decision, indexed, proof, status, visitor } = view;
+  const { decision, indexed, proof, status, visitor } = view;
   const { requester, time, policies, evaluated } = decision;
-  const above =
-    change === undefined
-      ? decisionSubjectOf(view)
-      : html`<a href="${ADDRESSES.change(change.environment, change.set)}">${decisionSubjectOf(view)}</a> · now: ${stageMark(change.stage)}`;
   const isProved = proof.fault === undefined;
   const record = `Record ${indexed.entry.toLocaleString('en-US')}`;
   const lines: readonly SignatureLine[] = [
@@ -223,5 +221,10 @@ export function headPart(view: DecisionView, { kind, title, lead }: VerdictText)
       ? { name: record, note: html`<a href="#proof">Signed and in the ledger</a>` }
       : { kind: 'open', name: record, note: html`<a href="#proof">Does not verify</a>` },
   ];
-  return headline({ above, title: mark(kind, title), lead, below: linesPart(lines) });
+  return headline({
+    above: decisionSubjectOf(view),
+    title: mark(kind, title),
+    lead,
+    below: linesPart(lines),
+  });
 }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section of a decision's page that lists, in order, the steps from a blocked change to an allowed one.
 
-import { commandLine } from '../../base/escape/shell.ts';
-import { isApprovalRule, isWaivable } from '../../engine/approvals/index.ts';
-import { isAmong } from '../../engine/config/people.ts';
+import { areEnough, isApprovalRule, isWaivable, namesAmong } from '../../engine/approvals/index.ts';
 import {
   capitalised,
   commandPart,
@@ -14,9 +12,8 @@ import {
   section,
 } from '../../reports/html/parts/index.ts';
 import { fixSteps } from '../../reports/html/report/steps.ts';
-import { anyOf, waitsFor } from '../people/index.ts';
-import { ADDRESSES } from '../site/index.ts';
-import { type Findings, mayWaive } from './findings.ts';
+import { anyOf } from '../people/index.ts';
+import type { Findings } from './findings.ts';
 import { ruleFix } from './rules.ts';
 import type { DecisionView } from './view.ts';
 
@@ -39,10 +36,12 @@ function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Ht
   const code = status.reason?.code;
   const isOver = code === 'record.expired' || code === 'record.superseded';
   if (code === undefined || isOver || decision.phase === 'audit') return [];
-  const again = step(
-    'Check again',
-    html`Run the job with <code>countersign check</code> again. Its new record decides.`,
-  );
+  const again = view.change?.isRequested
+    ? step('Request it anew', html`Run <code>countersign deploy</code> with the corrected objects.`)
+    : step(
+        'Check again',
+        html`Run the job with <code>countersign check</code> again. Its new record decides.`,
+      );
   if (code === 'record.unverified')
     return [
       step(
@@ -57,7 +56,8 @@ function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Ht
   if (code === 'record.refused' && view.change?.remedy !== undefined)
     return [step('Publish a change bundle that the webhook accepts', capitalised(view.change.remedy))];
   if (code === 'check.needed') return [again];
-  if (code === 'approval.missing') return [approveStep(view, true), again];
+  // The page of the change says who must approve.
+  if (code === 'approval.missing' || code === 'release.pending') return [];
   if (code !== 'findings') return later === undefined ? [again] : [];
   if (later?.decision.verdict === 'allow' || status.by.indexed.entry !== view.indexed.entry) return [];
   const steps = fixSteps(
@@ -82,48 +82,23 @@ function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Ht
     decision.phase === 'check'
       ? again
       : step('Send the request again', 'The webhook decides each request anew.'),
-    ...(status.approvals.state === 'waiting' ? [approveStep(view, false)] : []),
+    ...(status.approvals.state === 'waiting' ? [approveStep(view)] : []),
   ];
 }
 
-/**
- * The step that names who must approve. A role requires `count` approvals and has `given`; the people in `able` can still approve.
- * @param isNext whether the objects are final, so that an approval given now will count
- */
-function approveStep({ decision, status, visitor }: DecisionView, isNext: boolean): Html {
+/** The step that names who must approve. A role requires `count` approvals and has `given`; the people in `able` can still approve. */
+function approveStep({ status }: DecisionView): Html {
   const open = status.approvals.roles.filter(({ given, count }) => given.length < count);
   const asks = open.map(({ role, given, count, able }) => {
     const needed = count - given.length;
-    if (able.length < needed) return html`the role ${role}, in which too few people can approve`;
+    if (!areEnough(able, needed)) return html`the role ${role}, in which too few people can approve`;
     return needed === 1
       ? html`${anyOf(able, MOST_NAMES)} as ${role}`
       : html`${needed} of ${listed(able.slice(0, MOST_NAMES))}${able.length > MOST_NAMES ? ' or others' : ''} as ${role}`;
   });
-  const title = html`Get the approval of ${listed(asks)}`;
-  if (!isNext)
-    return step(
-      title,
-      'An approval covers exactly the checked objects, and lifts no failure. So ask after the fixes, and then check once more.',
-    );
-  const { environment = '' } = decision.scope;
-  const address = ADDRESSES.approval(environment, decision.set.digest.sha256);
-  const isYours = waitsFor(status, visitor);
-  const link = html`<p class="buttons"><a class="button${isYours ? ' primary' : ''}" href="${address}">${isYours ? 'Review and approve' : 'Open the approval page'}</a></p>`;
-  const command = commandLine([
-    'countersign',
-    'approve',
-    'MANIFESTS',
-    '--env',
-    environment,
-    '--role',
-    open[0]?.role ?? 'ROLE',
-    '--key',
-    'KEY',
-  ]);
   return step(
-    title,
-    html`Send them the link to the approval page, or this command: <code>${command.replaceAll(' \\\n ', '')}</code>`,
-    link,
+    html`Get the approval of ${listed(asks)}`,
+    'An approval covers exactly the checked objects, and lifts no failure. So ask after the fixes.',
   );
 }
 
@@ -133,10 +108,9 @@ function exceptionsPart(view: DecisionView): Part {
   const project = site.found()?.project;
   if (status.reason?.code !== 'findings' || decision.verdict !== 'deny' || project === undefined)
     return undefined;
-  const namesOf = (from: readonly string[] = []): readonly string[] =>
-    (project.people ?? []).filter((person) => isAmong(person, from)).map(({ name }) => name);
+  const namesOf = (from: readonly string[] = []): readonly string[] => namesAmong(project, from);
   const isWaivableNow =
-    mayWaive(view) && decision.findings.some(({ rule, result }) => result === 'fail' && isWaivable(rule));
+    view.mayWaive && decision.findings.some(({ rule, result }) => result === 'fail' && isWaivable(rule));
   const waivers = isWaivableNow ? namesOf(project.waivers?.from) : [];
   const glass = namesOf(
     project.environments.find(({ name }) => name === decision.scope.environment)?.breakGlass?.from,

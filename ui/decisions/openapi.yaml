@@ -71,8 +71,8 @@ components:
         code:
           type: string
           description: >-
-            The rule of a finding, or one of `approval.missing`, `check.needed`, `approval.rejected`, `record.unverified`,
-            `record.revoked`, `record.expired`, `record.superseded`, `record.refused`, `record.audit`, `statement.revoked`,
+            The rule of a finding, or one of `approval.missing`, `release.pending`, `check.needed`, `approval.rejected`,
+            `record.unverified`, `record.revoked`, `record.expired`, `record.superseded`, `record.refused`, `record.audit`, `statement.revoked`,
             `statement.unverified` and `findings`.
         message: {type: string, description: 'For a finding this is the title of its rule, because records hold no messages.'}
         severity: {enum: [critical, high, medium, low]}

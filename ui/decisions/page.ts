@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `/ui/decisions/ID`: assembles the page of one decision, or explains why the id has no record.
+// `/ui/decisions/ID`: the page of an admission, a scan, or a check that belongs to no change. Other checks redirect to their change.
 import { facts, headline, html, type Part, section } from '../../reports/html/parts/index.ts';
 import {
   admissionDiffOf,
@@ -9,15 +9,14 @@ import {
   diffSummary,
   diffViewIn,
 } from '../diff/index.ts';
-import { ADDRESSES, type Reply, type Site, sees, type Visit } from '../site/index.ts';
+import { ADDRESSES, type Reply, type Site, sees, type Visit, withQuery } from '../site/index.ts';
 import { evidenceSection } from './evidence.ts';
 import { findingsOf, findingsSections, rulesSection } from './findings.ts';
 import { decisionSubjectOf, headPart, verdictTextOf } from './head.ts';
 import { findDecision, isFreshId } from './lookup.ts';
 import { nextStepsSection } from './next_steps.ts';
-import { approversSection } from './people.ts';
 import { proofSection } from './proof.ts';
-import { type DecisionView, decisionViewOf, type ExplainThread } from './view.ts';
+import { changeOf, type DecisionView, decisionViewOf, type ExplainThread, recordViewOf } from './view.ts';
 
 export async function recordedDecisionPage(
   site: Site,
@@ -26,12 +25,22 @@ export async function recordedDecisionPage(
 ): Promise<Reply> {
   const own = await findDecision(site, visit);
   if (own === undefined) return missingPage(site, visit);
-  const view = await decisionViewOf(site, visit.visitor, own, explaining);
+  const change = await changeOf(site, own);
+  if (change !== undefined) {
+    const check = change.entry === own.indexed.entry ? undefined : own.decision.id;
+    return {
+      kind: 'redirect',
+      to: withQuery(ADDRESSES.change(change.environment, change.set), {
+        ...Object.fromEntries(visit.query),
+        check,
+      }),
+    };
+  }
+  const view = await decisionViewOf(await recordViewOf(site, visit.visitor, own.decision, explaining), own);
   const [words, findings] = [verdictTextOf(view), findingsOf(view)];
   const main = [
     headPart(view, words),
     nextStepsSection(view, findings),
-    approversSection(view),
     findingsSections(view, findings),
     await diffSection(view, visit),
     own.proof.fault === undefined ? rulesSection(view, findings) : undefined,
@@ -43,7 +52,6 @@ export async function recordedDecisionPage(
     title: `${words.title.split(':')[0]}: ${decisionSubjectOf(view)}`,
     current: 'decisions',
     main,
-    isLive: view.status.status === 'pending',
     ...(view.isExplaining && { refreshSeconds: 2 }),
   };
 }

@@ -12,8 +12,8 @@ import {
   tablePart,
   timePart,
 } from '../../reports/html/parts/index.ts';
-import { ADDRESSES } from '../site/index.ts';
-import type { DecisionView } from './view.ts';
+import { ADDRESSES, type ApprovalState, type Visitor } from '../site/index.ts';
+import type { RecordView } from './view.ts';
 
 interface Approver {
   readonly person: string;
@@ -22,20 +22,8 @@ interface Approver {
 }
 
 /** The people of each role, while the change still needs approvals. */
-export function approversSection({ status, visitor }: DecisionView): Part {
-  const { state, roles, rejections } = status.approvals;
-  if (rejections.length > 0) {
-    const lines = rejections.map(
-      ({ person, time, reason }) => html`<li><b>${person}</b>, ${timePart(time)}: “${reason}”</li>`,
-    );
-    return section(
-      'Rejected',
-      'Only the same person can take a rejection back.',
-      html`<ul class="stack">${lines}</ul>`,
-    );
-  }
-  if (state !== 'waiting' || status.by.decision.verdict !== 'deny' || status.by.proof.fault !== undefined)
-    return undefined;
+export function approversSection({ state, roles }: ApprovalState, visitor: Visitor): Part {
+  if (state !== 'waiting') return undefined;
   const people = roles.flatMap(({ role, given, able, excluded }): readonly Approver[] => [
     ...given.map(({ person }) => ({ person, role, state: mark('allow', 'Has approved') })),
     ...able.map((person) => ({ person, role, state: mark('waits', 'Can approve') })),
@@ -64,7 +52,7 @@ export function approversSection({ status, visitor }: DecisionView): Part {
 }
 
 /** The waiver or break-glass that let a finding through. */
-export function exceptionPart(id: string, { gathered, decision }: DecisionView): Html {
+export function exceptionPart(id: string, { gathered, decision }: RecordView): Html {
   const signed = gathered?.signed.find((one) => one.id === id);
   if (signed?.kind === 'break-glass') {
     const { incident, reason, until } = signed.statement.predicate;

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The routes and the CSS of the decision pages, and of `/v1/decisions/{id}`.
 
-import { workerFile } from '../../base/threads/worker.ts';
-import { openReadingThread } from '../diff/index.ts';
 import type { Section, Site } from '../site/index.ts';
 import { decisionApi } from './api.ts';
 import { download } from './downloads.ts';
 import { listPage } from './list.ts';
 import { recordedDecisionPage } from './page.ts';
-import type { ExplainThread } from './view.ts';
+import { type ExplainThread, openExplainThread } from './view.ts';
 
 const STYLE = `
 .decision-lines pre span { padding-left: 2.75rem; text-indent: -2rem; }
@@ -19,10 +17,7 @@ const STYLE = `
 .decision-more { order: 1; flex-basis: 100%; } .decision-more summary { font-size: .875rem; color: var(--pen); }`;
 
 /** @param explaining finds the messages of findings; by default a thread does */
-export function decisionsSection(
-  site: Site,
-  explaining: ExplainThread = openReadingThread(workerFile('explain_worker.ts', import.meta.url)),
-): Section {
+export function decisionsSection(site: Site, explaining: ExplainThread = openExplainThread()): Section {
   return {
     style: STYLE,
     routes: [

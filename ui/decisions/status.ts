@@ -12,6 +12,7 @@ import {
   revokedAmong,
   setRejected,
 } from '../../engine/delivery/bundle/revoked.ts';
+import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { plural } from '../../reports/html/parts/index.ts';
 import { recordedApprovals } from '../people/index.ts';
@@ -31,6 +32,7 @@ export type StatusCause =
   | 'approval.rejected'
   | 'approval.missing'
   | 'check.needed'
+  | 'release.pending'
   | 'findings';
 
 export interface DecisionStatus {
@@ -77,7 +79,7 @@ export async function decisionStatusOf(site: Site, own: VerifiedDecision): Promi
       'check the change again, or restore the ledger; countersign records verify lists the damage',
     );
   if (reason === undefined) return { status: 'allow', by, approvals };
-  const isPending = reason.code === APPROVAL_RULE || reason.code === 'check.needed';
+  const isPending = [APPROVAL_RULE, 'check.needed', 'release.pending'].includes(reason.code);
   return { status: isPending ? 'pending' : 'deny', reason, by, approvals };
 }
 
@@ -131,7 +133,7 @@ async function reasonOf(
   if (phase === 'admission') return undefined;
   const revocation = await revocationOf(site, proved);
   if (revocation !== undefined) return revocation;
-  if (waits) return waitingFor(approvals);
+  if (waits) return waitingFor(approvals, await requestOf(site, decision));
   const isLate = startBy !== undefined && site.host.now().getTime() > Date.parse(startBy);
   return isLate
     ? { code: 'record.expired', message: `it had to be applied for the first time by ${startBy}` }
@@ -209,7 +211,26 @@ function hasRevoker({ records }: Site, digest: string): boolean {
   return false;
 }
 
-function waitingFor({ state, roles }: ApprovalState): DecisionStatus['reason'] {
+/** The request of `deploy` for the set of a check, if there is one. */
+export const requestOf = async (
+  { server }: Site,
+  { scope, set }: DecisionPredicate,
+): Promise<ChangeSummary | undefined> =>
+  (await server?.requests())?.find(
+    (one) => one.set === set.digest.sha256 && one.environment === scope.environment,
+  );
+
+function waitingFor(
+  { state, roles }: ApprovalState,
+  request: ChangeSummary | undefined,
+): DecisionStatus['reason'] {
+  if (request?.state === 'superseded' || request?.state === 'revoked' || request?.state === 'expired')
+    return { code: `record.${request.state}`, message: request.note };
+  if (state !== 'waiting' && request !== undefined)
+    return {
+      code: 'release.pending',
+      message: 'it has its approvals now, and the server releases it by itself',
+    };
   if (state !== 'waiting')
     return { code: 'check.needed', message: 'it has its approvals now, and a new check must count them' };
   const needs = roles

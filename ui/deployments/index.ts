@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section of the web UI that answers "where is my deployment, why is it blocked, and who can unblock it?".
 // - list.ts shows the changes of all environments or of one, with table.ts. api.ts is the same list under /v1.
-// - change.ts is the page of one change: blocked.ts has the next steps, and content.ts the objects and images.
 // - drift.ts shows the objects that differ from what is approved, and statement.ts one statement of the webhook about that.
 // - cluster.ts shows an environment in the cluster, with the tables of live.ts. workloads.ts and logs.ts are the pages below it.
 import { closeCluster, type LogReader, openLogs } from '../cluster/index.ts';
 import { visibleEnvironments } from '../records/index.ts';
 import type { Route, Section, Site } from '../site/index.ts';
 import { deploymentsApi } from './api.ts';
-import { changePage } from './change.ts';
 import { driftPage } from './drift.ts';
 import { deploymentsPage } from './list.ts';
 import { logEvents, logPage } from './logs.ts';
@@ -16,7 +14,10 @@ import { statementPage } from './statement.ts';
 import { DEPLOYMENTS_STYLE } from './style.ts';
 import { workloadPage, workloadsPage } from './workloads.ts';
 
-export { requireEnvironment } from './query.ts';
+export { changeDriftSection } from './drift.ts';
+export { workloadsTable } from './live.ts';
+export { requireEnvironment, whyIncomplete } from './query.ts';
+export { ablePart, changeLink, changesTable } from './table.ts';
 
 const get = (path: string, handle: Route['handle']): Route => ({ method: 'GET', path, handle });
 
@@ -37,7 +38,6 @@ export function deploymentsSection(site: Site, logs: LogReader = openLogs()): Se
     routes: [
       get('/ui/deployments', (visit) => deploymentsPage(site, visit)),
       get(base, (visit) => deploymentsPage(site, visit)),
-      get(`${base}/changes/:set`, (visit) => changePage(site, visit)),
       get(`${base}/drift`, (visit) => driftPage(site, visit)),
       get(`${base}/statements/:entry`, (visit) => statementPage(site, visit)),
       get(`${base}/workloads`, (visit) => workloadsPage(site, visit)),

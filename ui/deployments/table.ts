@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The table of changes on the deployment pages, as HTML and as CSV.
 
+import { areEnough } from '../../engine/approvals/index.ts';
 import {
   type Column,
   html,
@@ -26,10 +27,13 @@ const ableFor = ({ stage, approvals }: Change): readonly string[] =>
 export function ablePart(change: Change, visitor: Visitor): Part {
   if (change.stage !== 'waiting') return undefined;
   if (waitsFor(change, visitor))
-    return html` <a href="${ADDRESSES.approval(change.environment, change.set)}">You can approve it.</a>`;
+    return html` <a href="${ADDRESSES.change(change.environment, change.set)}">You can approve it.</a>`;
   const able = ableFor(change);
   if (able.length === 0) return ' Nobody in the Project can approve it.';
-  return html` Ask ${anyOf(able, 5)}.`;
+  const isShort = change.approvals.roles.some(
+    ({ able, given, count }) => !areEnough(able, count - given.length),
+  );
+  return html` Ask ${anyOf(able, 5)}.${isShort ? ' Too few people can approve it, so an administrator must add more.' : undefined}`;
 }
 
 const small = (content: Part): Part => (content === undefined ? undefined : html`<small>${content}</small>`);

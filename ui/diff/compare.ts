@@ -69,7 +69,10 @@ const NO_LIST = 'the list of its objects is not in the state folder of this serv
 
 /** Compares the set `now` with `before`, sorts the objects into four lists, and returns the part of each that `view` selects. */
 export function compareSets({ state, now, before, view = {} }: DiffRequest): Diff {
-  const [is, was] = [listedIn(now.decision, state), before && listedIn(before.decision, state)];
+  const [is, was] = [
+    listedIn(now.decision, state, now.listing),
+    before && listedIn(before.decision, state, before.listing),
+  ];
   if (is === undefined) return { kind: 'unknown', why: NO_LIST };
   const all = inReviewOrder(statesOf(is, was));
   const [contents, earlier] = [openObjectLines(state, now), before && openObjectLines(state, before)];

@@ -4,7 +4,7 @@
 
 import { hash } from 'node:crypto';
 import { at, isRecord } from '../../base/json/fields.ts';
-import { idInCluster } from '../../engine/delivery/ids.ts';
+import { withoutNamespace } from '../../engine/delivery/ids.ts';
 import { objectId } from '../../engine/evaluate/decide/finding.ts';
 import { parseExact } from '../../engine/record/canonical.ts';
 import { normalFormOf } from '../../engine/record/normal.ts';
@@ -13,10 +13,12 @@ import { objectOf } from '../../engine/record/set.ts';
 import { storedInputsOrReason } from '../../reports/explain/stored_inputs.ts';
 import { credentialsIn, type YamlLine, yamlLinesOf } from '../../reports/html/yaml/index.ts';
 
-/** One side of a diff: a recorded set, and the normal forms of its objects if a change bundle has them. */
+/** One side of a diff: a recorded set, and the normal forms of its objects if a change bundle or a request has them. */
 export interface Side {
   readonly decision: DecisionPredicate;
   readonly bundled?: ReadonlyMap<string, Uint8Array> | undefined;
+  /** The list of a large set, from its request. */
+  readonly listing?: string | undefined;
 }
 
 /** Returns the lines of an object; undefined if it was not stored or has another digest. */
@@ -36,7 +38,7 @@ export function openObjectLines(state: string, { decision, bundled }: Side): Obj
     return stored.get(id)?.();
   };
   return (id, digest) => {
-    const form = bundled?.get(idInCluster(id)) ?? storedForm(id);
+    const form = bundled?.get(id) ?? bundled?.get(withoutNamespace(id)) ?? storedForm(id);
     return form !== undefined && hash('sha256', form) === digest
       ? linesOfForm(form, credentialsIn(decision, id))
       : undefined;

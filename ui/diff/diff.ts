@@ -6,6 +6,7 @@ import { workerFile } from '../../base/threads/worker.ts';
 import { EngineError } from '../../engine/index.ts';
 import { isLarge } from '../../engine/record/listing.ts';
 import { type DecisionPredicate, decisionOf } from '../../engine/record/predicate.ts';
+import { requestedListing } from '../changes/listing.ts';
 import { ADDRESSES, type Change, type Site } from '../site/index.ts';
 import { compareSets, type Diff, type DiffRequest } from './compare.ts';
 import type { Side } from './contents.ts';
@@ -13,7 +14,7 @@ import { openReadingThread, type ReadingThread } from './thread.ts';
 import type { DiffView } from './view.ts';
 
 type ChangeKey = Pick<Change, 'environment' | 'set'>;
-type DiffSite = Pick<Site, 'place' | 'changes'>;
+type DiffSite = Pick<Site, 'place' | 'changes' | 'server'>;
 
 /** Sets of up to this many objects are compared in a few milliseconds, so they need no thread. */
 const FEW = 50;
@@ -21,13 +22,7 @@ const NO_RECORD = 'its record cannot be read';
 
 let thread: ReadingThread<DiffRequest, Diff> | undefined;
 
-/** The differences of a change from the one that was released before it. The caller must have checked the visitor's scope. */
-export async function diffOf(site: DiffSite, change: ChangeKey, view: DiffView): Promise<Diff> {
-  const decision = await recordOf(site, change);
-  return decision === undefined ? { kind: 'unknown', why: NO_RECORD } : diffOfDecision(site, decision, view);
-}
-
-/** The differences of one check's set from the previous release. */
+/** The differences of one check's set from the previous release. The caller must have checked the visitor's scope. */
 export async function diffOfDecision(
   site: DiffSite,
   decision: DecisionPredicate,
@@ -58,11 +53,12 @@ async function recordOf({ changes }: DiffSite, change: ChangeKey): Promise<Decis
   return decision instanceof EngineError || decision?.set.digest.sha256 !== change.set ? undefined : decision;
 }
 
-/** One side of the comparison: a record, and the contents of its objects if a change bundle has them. */
-async function sideOf({ changes }: DiffSite, decision: DecisionPredicate): Promise<Side> {
+/** One side of the comparison: a record, and the contents of its objects if a change bundle or a request has them. */
+async function sideOf(site: DiffSite, decision: DecisionPredicate): Promise<Side> {
   const { environment } = decision.scope;
   if (environment === undefined) return { decision };
-  return { decision, bundled: await changes.objectsOf({ environment, set: decision.set.digest.sha256 }) };
+  const bundled = await site.changes.objectsOf({ environment, set: decision.set.digest.sha256 });
+  return { decision, bundled, listing: await requestedListing(site, decision) };
 }
 
 /** Whether a set can be compared without a thread. One CustomResourceDefinition alone can have tens of thousands of lines. */
@@ -78,7 +74,7 @@ async function compared(comparison: DiffRequest): Promise<Diff> {
   const key = JSON.stringify([
     state,
     view,
-    ...[now, before].flatMap(({ decision }) => [decision.id, decision.set.digest]),
+    ...[now, before].flatMap(({ decision, bundled }) => [decision.id, decision.set.digest, bundled?.size]),
   ]);
   const diff = await thread.ask(key, () => comparison);
   return typeof diff === 'string' ? { kind: 'unknown', why: diff } : diff;

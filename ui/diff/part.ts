@@ -33,6 +33,7 @@ const WORDS = {
 
 /** Objects are unfolded until the page shows this many lines. */
 const OPEN_LINES = 120;
+const FEW_OBJECTS = 5;
 
 /** The id of an object as people say it: `Deployment shop/web`. */
 export function objectLabel(id: string): string {
@@ -65,9 +66,9 @@ export function diffPart(diff: Diff, address = ''): Part {
   return html`<div class="stack" id="${ANCHOR}"><p>${basePart(shown)}</p>${kindsPart(shown)}${viewPart(shown)}<div class="folds">${removed}${folds}${namesPart(shown, 'same')}</div>${furtherPart(shown, 'lines', folds.length)}${leftPart(shown)}${coverPart(shown)}</div>`;
 }
 
-/** Counts all objects by kind, whatever the view shows. One object needs no table. */
+/** Counts all objects by kind, whatever the view shows. A few objects need no table. */
 function kindsPart({ kinds, counts, address }: DiffWithAddress): Part {
-  if (STATES.reduce((sum, state) => sum + counts[state], 0) <= 1) return undefined;
+  if (STATES.reduce((sum, state) => sum + counts[state], 0) <= FEW_OBJECTS) return undefined;
   const nameCell = ({ kind, name, topic }: KindCount) => ({
     text: name,
     shown: html`<a href="${viewAddress(address, { kind })}">${name || 'Other files'}</a>${topic && html` <small>${topic}</small>`}`,
@@ -135,7 +136,7 @@ function objectPart(
   return fold(
     html`<span><b>${objectLabel(id)}</b></span><span class="num">${WORDS[state]}${note}</span>`,
     html`<div class="inside">${lacks && html`<p>${LACKS[lacks]}</p>`}${
-      lines === undefined ? html`<code>${id}, ${digests}</code>` : diffLinesPart(`${id}, ${digests}`, lines)
+      lines === undefined ? html`<code>${id}, ${digests}</code>` : diffLinesPart(id, lines)
     }${olderPart(more, `Further lines (${moreLines.toLocaleString('en-US')})`)}</div>`,
     isOpen,
   );
@@ -179,14 +180,13 @@ function leftPart({ counts, objects, view }: DiffWithAddress): Part {
 }
 
 /** The footnote that says what the digest of the set covers, and whether values are hidden. */
-function coverPart({ set, objects, hasSecrets }: DiffWithAddress): Html {
+function coverPart({ objects, hasSecrets }: DiffWithAddress): Html {
   const shown = objects.flatMap(({ lines = [] }) => lines);
   return html`<p><small>${[
     shown.length === 0
       ? undefined
       : 'Each object shown matches its digest in the record. It is in the form that the digest covers: sorted, and without comments. ',
-    html`The set is <code>sha256:${set}</code>.`,
-    hasSecrets ? ' The digest covers the names of a Secret’s keys, but not their values.' : undefined,
+    hasSecrets ? 'The digest covers the names of a Secret’s keys, but not their values.' : undefined,
     shown.some(({ text }) => text.includes(HIDDEN)) ? ' Values that may be secrets are hidden.' : undefined,
   ]}</small></p>`;
 }

@@ -113,6 +113,7 @@ components:
         text: {type: string}
         unknown: {type: string, description: Why there may be drift besides `objects`.}
         comparedAt: {type: string, format: date-time, description: When the server last compared everything.}
+        asOf: {type: string, format: date-time, description: When the server last signed a statement. Later drift is unknown if it has stopped.}
         count: {type: integer, description: The number of objects with drift. `objects` has at most 500.}
         objects:
           type: array

@@ -8,12 +8,21 @@ import {
   type SignatureLine,
   timePart,
 } from '../../reports/html/parts/index.ts';
-import type { ApprovalState, Change, GivenApproval, RoleState, Visitor } from '../site/index.ts';
+import {
+  type ApprovalState,
+  type Change,
+  type GivenApproval,
+  isNamedIn,
+  type RoleState,
+  type Visitor,
+} from '../site/index.ts';
 
-type Viewer = Pick<Visitor, 'person'>;
+type Viewer = Pick<Visitor, 'person' | 'alsoNamed'>;
 
-const isOpenFor = ({ given, count, able }: RoleState, { person }: Viewer): boolean =>
-  given.length < count && person !== undefined && able.includes(person);
+const isOpenFor = ({ given, count, able, excluded }: RoleState, visitor: Viewer): boolean =>
+  given.length < count &&
+  isNamedIn(able, visitor) &&
+  ![...given, ...excluded].some(({ person }) => person === visitor.person);
 
 /** Whether a change lacks an approval that this visitor can give. */
 export const waitsFor = ({ approvals }: Pick<Change, 'approvals'>, visitor: Viewer): boolean =>

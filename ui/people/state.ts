@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the approvals of a change for the web UI, with the same code as `check`, and finds the people who can still approve.
+
 import type { Trust } from '../../attest/trust/index.ts';
 import {
   type Approval,
@@ -13,6 +14,7 @@ import {
   rejectionsOfRecord,
   signatoriesOf,
 } from '../../engine/approvals/index.ts';
+import { providerGroups } from '../../engine/config/people.ts';
 import type { Project } from '../../engine/config/project.ts';
 import { policiesDigestOf } from '../../engine/record/binding.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
@@ -92,7 +94,13 @@ export function approvalState(
   const roles = duty.rules.map(({ role, count, from }): RoleState => {
     const own = counted.filter((one) => one.role === role);
     // The people of the role who have not approved in it. `by` has their valid keys and logins. An empty `why` means that they can.
-    const others = signatoriesOf(project, trust, { from, uses: ['approval'], environment, now })
+    const named = signatoriesOf(project, trust, { from, uses: ['approval'], environment, now });
+    // A group of the provider may include the requester and the people who have approved, although the rule does not name them.
+    const unnamed = [origin.requester?.id, ...counted.map(({ person }) => person)].flatMap((name) =>
+      name === undefined || named.some((one) => one.name === name) ? [] : [{ name, by: ['login'] }],
+    );
+    const isOpen = providerGroups(project.login).some((group) => from.includes(group));
+    const others = [...named, ...(isOpen ? unnamed : [])]
       .filter(({ name }) => !own.some(({ person }) => person === name))
       .map(({ name: person, by }) => {
         if (person === origin.requester?.id) return { person, why: EXCLUSION_PHRASES.requester };
@@ -109,7 +117,9 @@ export function approvalState(
       role,
       count,
       given: own.map(givenOf).sort((a, b) => Date.parse(a.time) - Date.parse(b.time)),
-      able: others.filter(({ why }) => why === '').map(({ person }) => person),
+      able: others
+        .filter(({ person, why }) => why === '' && named.some(({ name }) => name === person))
+        .map(({ person }) => person),
       excluded: others.filter(({ why }) => why !== ''),
     };
   });

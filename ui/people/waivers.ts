@@ -13,7 +13,7 @@ import {
 } from '../../engine/approvals/index.ts';
 import type { Project } from '../../engine/config/project.ts';
 import { trustOf } from '../../project/people/standing.ts';
-import type { Site, Visitor } from '../site/index.ts';
+import { isNamedIn, type Site, type Visitor } from '../site/index.ts';
 
 /** A signed request for a waiver. `notBefore` and `expires` are the requested times. */
 export type WaiverRequest = Predicates['waiver'] & {
@@ -62,12 +62,15 @@ export function waiverRequests(
 /** The number of waivers that this visitor can approve. Undefined if some statements could not be read. */
 export async function waiversWaitingFor(
   site: Pick<Site, 'found' | 'people' | 'host'>,
-  { approves, person = '' }: Pick<Visitor, 'approves' | 'person'>,
+  { approves, ...visitor }: Pick<Visitor, 'approves' | 'person' | 'alsoNamed'>,
 ): Promise<number | undefined> {
   const project = site.found()?.project;
   const all = await Promise.all(approves.map((name) => site.people.gathered(name)));
   if (all.some(({ standing }) => standing.unverified.length > 0)) return undefined;
   return all
     .flatMap((gathered) => (project === undefined ? [] : waiverRequests(gathered, project, site.host.now())))
-    .filter(({ state, able }) => state === 'waiting' && able.includes(person)).length;
+    .filter(
+      ({ state, able, requester }) =>
+        state === 'waiting' && requester !== visitor.person && isNamedIn(able, visitor),
+    ).length;
 }

@@ -42,6 +42,10 @@ function conditionsOf(filter: RecordFilter, groups: Groups): readonly (SqlCondit
     ...sharedConditions(filter, groups),
     ...COLUMNS.map(([name, column]) => when(filter[name], (value) => [`+${column} = ?`, value])),
     when(filter.set, (set) => [`+set_digest = ? OR ${TAGGED}`, set, 'set', set]),
+    when(filter.text, (text) => [
+      `instr(lower(concat_ws(char(10), application, project, requester, set_digest, id)), ?)`,
+      text,
+    ]),
     when(filter.rule, (rule) => [TAGGED, 'rule', rule]),
     when(filter.exception, (key) => [TAGGED, 'exception', key]),
     when(filter.isLatestCheck, () => ['is_latest = 1']),

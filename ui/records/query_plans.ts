@@ -36,6 +36,12 @@ const byLatest = (outcome: string): AccessPath => ({
   condition: ['is_latest = 1 AND outcome = ?', outcome],
 });
 
+/** Ids and digests are ASCII, so each one with the prefix sorts before the prefix with a tilde. */
+const byPrefix = (column: string, prefix: string): AccessPath => ({
+  ...along(column, {}),
+  condition: [`${column} >= ? AND ${column} < ?`, prefix, `${prefix}~`],
+});
+
 const byTag = (name: string, value: string): AccessPath => ({
   from: 'tag CROSS JOIN record ON entry = tagged',
   order: 'tagged',
@@ -90,12 +96,14 @@ const inScope = (
 
 /** The paths for a filter that names one record, set, object or exception. */
 function exactPaths(filter: RecordFilter): readonly AccessPath[] | undefined {
-  const { set, object, exception, phase } = filter;
+  const { set, setPrefix, idPrefix, object, exception, phase } = filter;
   /** These indexes continue with environment and phase, and are in ledger order only if both are given. */
   const narrowed = (column: string, value: string): readonly AccessPath[] =>
     inScope(filter, byColumn(column, value), (environment) => [
       along(column, { [column]: value, environment, ...(phase === undefined ? {} : { phase }) }),
     ]);
+  if (setPrefix !== undefined) return [byPrefix('set_digest', setPrefix)];
+  if (idPrefix !== undefined) return [byPrefix('id', idPrefix)];
   for (const name of EXACT) if (filter[name] !== undefined) return [byColumn(name, filter[name])];
   if (set !== undefined) return [...narrowed('set_digest', set), byTag('set', set)];
   if (exception !== undefined) return [byTag('exception', exception)];

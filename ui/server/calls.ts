@@ -25,8 +25,14 @@ async function resultOf(
       const sets = inside.sets().filter(({ record }) => record === call.record);
       return sets.find(({ refusal }) => refusal === undefined) ?? sets[0];
     }
+    case 'requests':
+      return inside.requests.list();
+    case 'requestContent':
+      return inside.requests.content(call.environment, call.set);
     case 'reread':
       return void (await inside.reread());
+    case 'vouchForLogin':
+      return inside.vouchForLogin(call.text, now);
     case 'signReport':
       // The statement is built here, so that the web UI cannot get anything else signed.
       return inside.record(Buffer.from(reportStatement(call.list, now)).toString());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The layout of every page of the web UI: puts the navigation, the account and a notice about the ledger around the content.
+// The layout of every page of the web UI: puts the navigation, the search, the account and a notice about the ledger around the content.
 
 import { waitAtMost } from '../../base/async.ts';
 import { html, type Link, type Part, postForm } from '../../reports/html/parts/index.ts';
@@ -43,6 +43,7 @@ export async function renderPage(
     account:
       visitor &&
       accountOf(visitor, hasLogin(site.found()) ? withQuery(ACCESS_PATHS.login, { next: path }) : undefined),
+    search: visitor && { address: ADDRESSES.search(), text: page.search },
     notice,
     main: page.main,
     now: site.host.now(),

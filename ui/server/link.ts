@@ -19,7 +19,7 @@ export interface ServerLinkOptions {
   readonly healthOf: (vitals: CallResults['vitals']) => readonly HealthCheck[];
 }
 
-/** `vitals` (metrics) are cached for a second. Signed statements (`published`) and change bundles (`sets`) are cached until they change. */
+/** `vitals` (metrics) and `requests` are cached for a second, and signed statements (`published`) and bundles (`sets`) until they change. */
 export function openServerLink({ post, updates, recordKey, healthOf }: ServerLinkOptions): ServerLink {
   const call = <One extends ServerCall>(request: One): Promise<CallResults[One['method']]> =>
     new Promise((resolve, reject) => {
@@ -36,6 +36,8 @@ export function openServerLink({ post, updates, recordKey, healthOf }: ServerLin
   const fresh = () => ({
     published: cacheResult(() => call({ method: 'published' })),
     sets: cacheResult(() => call({ method: 'sets' })),
+    requests: cacheResult(() => call({ method: 'requests' }), VITALS_MS),
+    contents: openLruCache<() => Promise<CallResults['requestContent']>>(CACHED_BUNDLES),
     bundles: openLruCache<() => Promise<CallResults['approvedSet']>>(CACHED_BUNDLES),
   });
   let current = fresh();
@@ -52,8 +54,17 @@ export function openServerLink({ post, updates, recordKey, healthOf }: ServerLin
       bundles.set(record, bundle);
       return bundle();
     },
+    requests: () => current.requests(),
+    requestContent(environment, set) {
+      const [{ contents }, key] = [current, `${set} ${environment}`];
+      const content =
+        contents.get(key) ?? cacheResult(() => call({ method: 'requestContent', environment, set }));
+      contents.set(key, content);
+      return content();
+    },
     recordKeys: async () => [recordKey],
     signReport: (list) => call({ method: 'signReport', list }),
+    vouchForLogin: (text) => call({ method: 'vouchForLogin', text }),
     reread: () => call({ method: 'reread' }),
   };
 }

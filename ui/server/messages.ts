@@ -4,6 +4,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { SigstoreBundle } from '../../attest/index.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
+import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
 import type { ContextOptions } from '../../kube/kubeconfig.ts';
 import type { Host } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
@@ -14,7 +15,7 @@ import type { PackedError } from '../../webhook/admission/packed_error.ts';
 import type { LogEvent } from '../../webhook/observability/log.ts';
 import type { Vitals } from '../../webhook/observability/vitals.ts';
 import type { TlsIdentity } from '../../webhook/server/connections/https.ts';
-import type { PublishedSet, Sources } from '../site/index.ts';
+import type { PublishedSet, RequestContent, Sources } from '../site/index.ts';
 import type { Exposure } from './exposure.ts';
 
 /** The data that the web UI's thread (the "site") is started with. `found` is the loaded Project, and `place` locates the ledger. */
@@ -35,20 +36,26 @@ export interface SiteData {
 
 /**
  * The methods that the web UI can call in the main thread, each with its result: metrics (`vitals`), signed statements (`published`),
- * change bundles without content (`sets`) or one with it (`approvedSet`). `reread` reloads the statements.
+ * change bundles without content (`sets`) or one with it (`approvedSet`), and the same for the `requests` of `deploy`.
+ * `reread` reloads the statements.
  */
 export interface CallResults {
   readonly vitals: Vitals;
   readonly published: readonly StatementFile[];
   readonly sets: readonly PublishedSet[];
   readonly approvedSet: ApprovedSet | undefined;
+  readonly requests: readonly ChangeSummary[];
+  readonly requestContent: RequestContent | undefined;
   readonly reread: undefined;
+  readonly vouchForLogin: string;
   readonly signReport: SigstoreBundle;
 }
 
 export type ServerCall =
-  | { readonly method: 'vitals' | 'published' | 'sets' | 'reread' }
+  | { readonly method: 'vitals' | 'published' | 'sets' | 'requests' | 'reread' }
+  | { readonly method: 'requestContent'; readonly environment: string; readonly set: string }
   | { readonly method: 'approvedSet'; readonly record: string }
+  | { readonly method: 'vouchForLogin'; readonly text: string }
   | { readonly method: 'signReport'; readonly list: FileList };
 
 /** A call with the port for its result. The main thread posts one `CallResponse` to `port`, and closes it. */

@@ -4,6 +4,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { MIB } from '../../base/units.ts';
+import { ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import type { Host } from '../../project/host.ts';
 import { failureEvent, type Log } from '../../webhook/observability/log.ts';
 import type { ServerChange, ServerInternals } from '../../webhook/server/internals.ts';
@@ -106,6 +107,9 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
   const { url } = siteAddressOf(exposure, thread.port);
   // Makes the webhook's denials link to their decision's page. A loopback link is left out if the webhook serves other machines.
   if (!exposure.isLocal || isLoopbackHost(settings.webhookHost))
-    inside.linkTo((id) => url + ADDRESSES.decision(id));
+    inside.linkTo(
+      (id) => url + ADDRESSES.decision(id),
+      (environment, set) => url + ADDRESSES.change(environment, set.slice(0, ID_DIGITS)),
+    );
   return { url, port: thread.port, oneTimeAddress: thread.oneTimeAddress, close: thread.close };
 }

@@ -47,8 +47,9 @@ export const ADDRESSES = {
   exceptions: (query?: Query) => withQuery('/ui/exceptions', query),
   deployments: (environment?: string) =>
     environment === undefined ? '/ui/deployments' : `/ui/deployments/${encoded(environment)}`,
-  change: (environment: string, set: string) =>
-    `/ui/deployments/${encoded(environment)}/changes/${encoded(set)}`,
+  /** The page of a change. `id` is the digest of its set, or at least its first 12 digits. */
+  change: (environment: string, id: string) => `/ui/changes/${encoded(environment)}/${encoded(id)}`,
+  search: (text?: string) => withQuery('/ui/search', { q: text }),
   drift: (environment: string) => `/ui/deployments/${encoded(environment)}/drift`,
   /** The page of a statement about drift or a comparison, by its entry in the ledger. */
   webhookStatement: (environment: string, entry: number) =>
@@ -62,9 +63,6 @@ export const ADDRESSES = {
   decisions: (query?: DecisionsQuery) => withQuery('/ui/decisions', query),
   decision: (id: string) => `/ui/decisions/${encoded(id)}`,
   approvals: () => '/ui/approvals',
-  /** The page on which a change is approved or rejected. */
-  approval: (environment: string, set: string) =>
-    `/ui/approvals/${encoded(environment)}/changes/${encoded(set)}`,
   /** The page of a waiver, on which it is also approved. */
   waiver: (environment: string, id: string) => `/ui/approvals/${encoded(environment)}/waivers/${encoded(id)}`,
   /** The page of a signed statement. Two people can sign the same words, so the address names the signer. */

@@ -11,7 +11,7 @@ import type { Scope } from './visitor.ts';
 
 /**
  * The stage of a change.
- * - `approved`: it has its approvals, and needs a new check.
+ * - `approved`: it has its approvals, and the check that counts them is still to come.
  * - `released`: a signed record allows it. `unverified`: no trusted key has signed that record.
  * - `admitted`: the webhook has admitted every object, and nothing confirms that they were stored.
  * - `refused`: the webhook does not accept its change bundle. `expired`: it has waited too long.
@@ -61,6 +61,8 @@ export interface Change {
   readonly group?: string;
   readonly team?: string;
   readonly requester?: string;
+  /** Set if `deploy` has requested it. The server then releases it by itself after the last approval. */
+  readonly isRequested?: true;
   /** The id of its latest check. */
   readonly decision: string;
   /** The number of that record in this ledger. Absent if the record came from a record source. */
@@ -106,6 +108,8 @@ export interface Changes {
     readonly before?: string | undefined;
   }): Promise<{ readonly changes: readonly Change[]; readonly next?: string }>;
   find(environment: string, set: string): Promise<Change | undefined>;
+  /** The changes whose digest begins with these digits. At most 20. */
+  withId(scope: Scope, digits: string): Promise<readonly Change[]>;
   /** All changes that wait for approvals, the oldest first. */
   waiting(scope: Scope): Promise<readonly Change[]>;
   /** The changes of the last 14 days that are blocked, or released and not applied, the oldest first. Those that wait are left out. */
@@ -119,7 +123,7 @@ export interface Changes {
   /** The statement of a change's latest check, from the ledger or from a record source. */
   statementOf(change: Pick<Change, 'environment' | 'set'>): Promise<Uint8Array | undefined>;
   detailOf(change: Pick<Change, 'environment' | 'set'>): Promise<ChangeDetail | undefined>;
-  /** The normal form of each object by its id. Undefined if no record source has a verified change bundle of the set. */
+  /** The normal form of each object by its id. Undefined if the server has neither a verified change bundle nor a request of the set. */
   objectsOf(
     change: Pick<Change, 'environment' | 'set'>,
   ): Promise<ReadonlyMap<string, Uint8Array> | undefined>;

@@ -8,7 +8,7 @@
 export { ADDRESSES, type DecisionsQuery, type SiteAddress, withQuery } from './addresses.ts';
 export type { Change, ChangeDetail, ChangeStep, Changes, Stage } from './changes.ts';
 export { notFound, UI_STATUS, UiError, type UiErrorCode } from './error.ts';
-export type { HealthCheck, PublishedSet, ServerLink } from './link.ts';
+export type { HealthCheck, PublishedSet, RequestContent, ServerLink } from './link.ts';
 export type { ApprovalState, GivenApproval, People, RoleState } from './people.ts';
 export { choiceIn, digestIn, numberIn, refuseUnknown, textIn, timeIn } from './query.ts';
 export type {
@@ -23,4 +23,4 @@ export { NO_OWNER } from './records.ts';
 export type { PageName, Reply, Route, Section, SignReply, StreamEvent, Visit } from './route.ts';
 export type { Site, Sources, Updates } from './site.ts';
 export { openUpdates } from './updates.ts';
-export { mayRead, narrowed, type Scope, sees, type Visitor } from './visitor.ts';
+export { isNamedIn, mayRead, narrowed, type Scope, sees, type Visitor } from './visitor.ts';

@@ -3,6 +3,7 @@
 
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
+import type { ChangeSummary, SetContent } from '../../engine/delivery/request/view.ts';
 import type { SignList } from '../../reports/packs/sealed.ts';
 
 /** The state of one part of the server, such as the webhook or the ledger. */
@@ -33,6 +34,8 @@ export type PublishedSet = Pick<
   | 'revoked'
 >;
 
+export type RequestContent = Pick<SetContent, 'listing' | 'objects'>;
+
 export interface ServerLink {
   /** The health of webhook, ledger, certificates, policies and record sources. */
   health(): Promise<readonly HealthCheck[]>;
@@ -42,10 +45,16 @@ export interface ServerLink {
   sets(): Promise<readonly PublishedSet[]>;
   /** A change bundle with its objects, by the digest of its record. Among several copies, an accepted one is preferred. */
   approvedSet(record: string): Promise<ApprovedSet | undefined>;
+  /** The changes that `deploy` has requested, which all replicas share. */
+  requests(): Promise<readonly ChangeSummary[]>;
+  /** The listing and the objects of a requested change. */
+  requestContent(environment: string, set: string): Promise<RequestContent | undefined>;
   /** The public keys (SPKI DER) that sign this server's records. */
   recordKeys(): Promise<readonly Uint8Array[]>;
   /** Signs the list of a report's files with the key for records, and adds it to the ledger. Rejects with {AttestError} KEY_… | LEDGER_… */
   readonly signReport: SignList;
+  /** Adds the server's voucher for the provider's key to a file that was signed by login. */
+  vouchForLogin(text: string): Promise<string>;
   /** Makes the server read signed statements again, so that a new one counts at once. */
   reread(): Promise<void>;
 }

@@ -64,6 +64,11 @@ export interface RecordFilter {
   readonly requester?: string | undefined;
   /** A statement about delivery matches each set that it names. */
   readonly set?: string | undefined;
+  /** The first digits of the set's digest, and the first characters of the decision's id. */
+  readonly setPrefix?: string | undefined;
+  readonly idPrefix?: string | undefined;
+  /** A part of the application, the project, the requester, the set's digest or the id, in lower case. No SQL index helps with it. */
+  readonly text?: string | undefined;
   /** The id of the first object. */
   readonly object?: string | undefined;
   readonly approval?: string | undefined;

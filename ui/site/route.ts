@@ -33,6 +33,8 @@ export type Reply =
       readonly title: string;
       readonly current?: PageName;
       readonly main: Part;
+      /** The text in the search field. */
+      readonly search?: string;
       /** Whether the page loads its content again when records or statements change. */
       readonly isLive?: boolean;
       /** Loads the page again after this many seconds, also without a script. For work that is still running. */

@@ -12,6 +12,10 @@ export interface Visitor {
   readonly name: string;
   /** The name among the Project's people. A job has none. */
   readonly person?: string;
+  /** The groups of the Project that the provider gives this person. */
+  readonly groups?: readonly string[];
+  /** The names under which this person's groups at the provider appear in lists of people (`membersOf`). */
+  readonly alsoNamed?: readonly string[];
   readonly scope: Scope;
   /** The environments in which a rule of the Project lets this person sign something. Empty without a login. */
   readonly approves: readonly string[];
@@ -24,6 +28,12 @@ export interface Visitor {
   /** The issuer and subject in the token of a job. */
   readonly job?: { readonly issuer: string; readonly subject: string };
 }
+
+/** Whether a list of people names a visitor, or one of their groups at the provider. */
+export const isNamedIn = (
+  names: readonly string[],
+  { person, alsoNamed = [] }: Pick<Visitor, 'person' | 'alsoNamed'>,
+): boolean => person !== undefined && [person, ...alsoNamed].some((name) => names.includes(name));
 
 /** Whether the scope includes an environment. */
 export const sees = (scope: Scope, environment: string | undefined): boolean =>

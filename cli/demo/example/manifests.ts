@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The manifests of the example's applications, with the mistakes that the story needs.
 import { hash } from 'node:crypto';
+import type { Purpose } from '../../../engine/record/purpose.ts';
 import { type Application, type EnvironmentName, namespaceOf, REGISTRY, repositoryOf } from './cast.ts';
 
 /** A mistake that a rule finds. */
@@ -23,6 +24,8 @@ export interface Release {
   readonly replicas?: number;
   readonly variables?: Readonly<Record<string, string>>;
   readonly flaws?: readonly Flaw[];
+  /** What the job tells the approvers. */
+  readonly purpose?: Purpose;
 }
 
 /** The value in the Secret of the flaw `password`. No page may show it. */

@@ -50,6 +50,7 @@ function claimsOf(release: Release, environment: EnvironmentName): object {
     ...{ iss: GITLAB, aud: JOB_AUDIENCE, sub: `project_path:${project}:ref_type:branch:ref:main` },
     ...{ project_path: project, namespace_path: group, user_login: owner, user_id: String(idOf(owner)) },
     ...{ ref: 'main', ref_type: 'branch', ref_protected: 'true', sha: commitOf(release), environment },
+    pipeline_id: String(Number.parseInt(commitOf(release).slice(0, 4), 16)),
   };
 }
 
@@ -120,6 +121,7 @@ export function openPipeline(folder: string, url: string, now: () => Date): Pipe
         setDigest: listSet(documents, false).digest,
         files: [{ name, content: bytes.toString('base64') }],
         ...{ application: release.application.name, revision: release.revision ?? release.version },
+        ...release.purpose,
       };
       const connection = openConnection({ url: new URL(url), ca, hint: 'start the demo again' });
       const bearer = `Bearer ${await token(release, environment)}`;

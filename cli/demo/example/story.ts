@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The history that `countersign demo` plays: two weeks of releases, exceptions and incidents in the example company.
-import { APPLICATIONS } from './cast.ts';
+import { APPLICATIONS, GITLAB } from './cast.ts';
 import type { Release } from './manifests.ts';
 import type { Stage } from './stage.ts';
 
@@ -18,6 +18,12 @@ export const WAITING: Release = {
   version: '2.4.0',
   replicas: 5,
   variables: { PAYMENT_TIMEOUT: '20s' },
+  purpose: {
+    reason:
+      'Card payments time out in the evening peak. This doubles the timeout, and adds replicas before the sale on Friday.',
+    ticket: 'PAY-482',
+    links: { mergeRequest: `${GITLAB}/payments/checkout/-/merge_requests/57` },
+  },
 };
 
 /** The change that is allowed in production, and not applied yet. */

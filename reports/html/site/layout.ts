@@ -12,6 +12,8 @@ export interface SitePage {
   readonly navigation: readonly Link[];
   /** The visitor's name, and the form to log out. */
   readonly account: Part;
+  /** The address and the text of the search field. Absent for a visitor who has not logged in. */
+  readonly search?: { readonly address: string; readonly text: string | undefined } | undefined;
   /** A warning above the content, such as "still reading the ledger". */
   readonly notice?: Part;
   readonly main: Part;
@@ -27,7 +29,16 @@ export interface SitePage {
 }
 
 /** A whole page. It loads one style sheet and one script from its server, and works without the script. */
-export const sitePage = ({ title, navigation, account, notice, main, now, addresses }: SitePage): string =>
+export const sitePage = ({
+  title,
+  navigation,
+  account,
+  search,
+  notice,
+  main,
+  now,
+  addresses,
+}: SitePage): string =>
   html`<!doctype html>
 <html lang="en">
 <head>
@@ -40,7 +51,7 @@ export const sitePage = ({ title, navigation, account, notice, main, now, addres
 <script defer src="${addresses.script}"></script>
 </head>
 <body${addresses.events === undefined ? undefined : html` data-events="${addresses.events}"`}>
-<header class="top"><a class="skip" href="#content">Skip to the content</a><a class="brand" href="${addresses.home}">${LOGO}Countersign</a>${navigation.length === 0 ? undefined : tabsPart('Pages', navigation)}<div class="account">${account}</div></header>
+<header class="top"><a class="skip" href="#content">Skip to the content</a><a class="brand" href="${addresses.home}">${LOGO}Countersign</a>${navigation.length === 0 ? undefined : tabsPart('Pages', navigation)}${search && html`<form class="search" role="search" action="${search.address}"><input type="search" name="q" value="${search.text}" placeholder="Search" aria-label="Search applications, images, people and ids"></form>`}<div class="account">${account}</div></header>
 <main id="content" tabindex="-1">${notice === undefined ? undefined : html`<p class="notice">${notice}</p>`}${main}</main>
 <footer><span id="as-of">As of ${timePart(now)}.</span> <span id="live" role="status"></span></footer>
 </body>

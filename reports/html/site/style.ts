@@ -6,9 +6,11 @@ import { STYLE } from '../style.ts';
 const FRAME = `
 :root { --added: light-dark(#e0f2e4, #17321f); }
 .top, main, footer { padding-inline: max(clamp(1rem, 3.5vw, 2.5rem), calc(50% - 41rem)); }
-.top { flex-wrap: wrap; justify-content: flex-start; gap: .25rem 2rem; padding-block: .625rem; }
+.top { flex-wrap: wrap; justify-content: flex-start; gap: .25rem 1.5rem; padding-block: .625rem; }
 a.brand { text-decoration: none; } main:focus { outline: 0; }
 .skip { position: absolute; left: -99rem; } .skip:focus { left: 1rem; padding: .5rem; background: var(--paper); z-index: 2; }
+.search { flex: 1 1 6rem; max-width: 18rem; margin-left: auto; } .search + .account { margin-left: 0; }
+.search input { width: 100%; min-height: 2rem; padding: .25rem .625rem; border: 1px solid var(--rule); border-radius: 3px; background: var(--paper); color: var(--ink); font: inherit; } .search ::placeholder { color: var(--quiet); }
 .account { margin-left: auto; display: flex; flex-wrap: wrap; align-items: center; gap: .25rem 1rem; min-width: 0; overflow-wrap: anywhere; }
 .account button, button.link { min-height: 1.75rem; padding: 0; border: 0; background: none; font-weight: 400; text-decoration: underline 1px; text-underline-offset: .18em; }
 .tabs ul { display: flex; flex-wrap: wrap; gap: 0 1.25rem; }

@@ -44,6 +44,7 @@ export async function approveByKeyboard(bob: Reader, company: Company): Promise<
   await page.locator('main:focus').waitFor();
   await go(nameOf(release));
   await go('Approve');
+  await enter(bob, 'Show the');
   await bob.sees(['Nothing is signed yet', 'SHA-256']);
   await bob.keep('signed-bytes');
   await enter(bob, 'Log in and sign');

@@ -5,12 +5,13 @@ import { faultsOf } from './faults.ts';
 import type { Reader } from './reader.ts';
 
 /** Segments after which a path names one thing of many. */
-const NAMED = /\/(changes|decisions|waivers|rules|controls|frameworks|downloads|replay)\/[^/]+/g;
+const NAMED = /\/(decisions|waivers|rules|controls|frameworks|downloads|replay)\/[^/]+/g;
 const NOT_A_PAGE = /^\/ui\/(?:login|logout|once)|\.(?:csv|json|tar|txt|gz)$/;
 
 /** Pages of one kind differ only in the thing that they show. */
 function kindOf(url: URL): string {
   return url.pathname
+    .replace(/\/changes\/.*/, '/changes/*')
     .replace(NAMED, '/$1/*')
     .replace(/\/statements\/.*/, '/statements/*')
     .replace(/\/(?:development|staging|production)(?=\/|$)/, '/*');

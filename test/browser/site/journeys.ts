@@ -9,6 +9,12 @@ import type { Reader } from './reader.ts';
 
 export const nameOf = ({ application, version }: Release): string => `${application.name} ${version}`;
 
+/** The page of a change folds its proof away. */
+async function unfoldProof({ main }: Reader): Promise<void> {
+  await main.locator('#proof').waitFor({ state: 'attached' });
+  for (const summary of await main.getByText('Rules, evidence and proof').all()) await summary.click();
+}
+
 /** Where is my deployment, why is it blocked, and who can unblock it? Returns the address that alice sends to the approver. */
 export async function operator(alice: Reader, { server }: Company, release: Release): Promise<string> {
   const { main } = alice;
@@ -24,7 +30,6 @@ export async function operator(alice: Reader, { server }: Company, release: Rele
   await alice.sees([`${nameOf(release)} waits for approval in production`], main.locator('h1'));
   await alice.sees([/carol\s*Approved as security/, '1 approval as security']);
   await alice.keep('operator-2-change');
-  await alice.follow('the page for approving');
   expectSame(
     'buttons with which the requester could approve',
     await main.getByRole('button', { name: 'Approve' }).count(),
@@ -68,7 +73,8 @@ export async function engineer(frank: Reader, { server, pipeline }: Company): Pr
   await pipeline.apply(WAITING, 'development', { dryRun: true });
   await frank.logIn(`${server.url}/ui`, 'frank');
   await frank.reloadUntil('See all projects');
-  await frank.reloadUntil(/Admissions\s*(?:State\s*)?good/);
+  await frank.reloadUntil('The webhook is healthy');
+  await main.locator('#health summary').click();
   const health = main.locator('#health tbody tr');
   await frank.sees(
     [/webhook/i, /admissions/i, /ledger/i, /certificate/i],
@@ -90,7 +96,8 @@ export async function engineer(frank: Reader, { server, pipeline }: Company): Pr
   await frank.press(
     main.getByRole('row').filter({ hasText: 'staging' }).getByRole('link', { name: 'recommendations' }),
   );
-  await frank.sees(['Denied'], main.locator('h1'));
+  await frank.sees(['was denied in staging'], main.locator('h1'));
+  await unfoldProof(frank);
   await frank.sees(['images.registry', 'pod.run-as-non-root', 'runAsUser: 0', 'countersign verify record']);
   await frank.keep('engineer-4-decision');
 }
@@ -119,7 +126,8 @@ export async function complianceManager(grace: Reader, company: Company): Promis
   await grace.press(main.locator('a[href$="/rules/pod.host-namespaces"]'));
   await grace.sees(["Pods stay out of the host's namespaces"], main.locator('h1'));
   await grace.press(main.getByRole('table', { name: 'Decisions' }).getByRole('link', { name: 'node-agent' }));
-  await grace.sees(['Signed and in the ledger', 'pod.host-namespaces', /waive/i]);
+  await unfoldProof(grace);
+  await grace.sees(['The proof holds', 'pod.host-namespaces', /waive/i]);
   await grace.keep('compliance-4-record');
   await grace.goTo('Overview');
   await grace.press(main.locator('a[href^="/ui/exceptions"]'));

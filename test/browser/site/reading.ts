@@ -12,8 +12,8 @@ import type { Reader } from './reader.ts';
 /** A crawl that misses one of these has examined too little. */
 const KINDS = [
   ...['', '/organisation', '/exceptions', '/decisions', '/decisions/*'],
-  ...['/deployments', '/deployments/*', '/deployments/*/changes/*'],
-  ...['/approvals', '/approvals/*/changes/*', '/approvals/*/waivers/*', '/approvals/*/statements/*'],
+  ...['/deployments', '/deployments/*', '/changes/*'],
+  ...['/approvals', '/approvals/*/waivers/*', '/approvals/*/statements/*'],
   ...[
     '/compliance',
     '/compliance/frameworks/*',
@@ -34,7 +34,26 @@ export async function everyPage(frank: Reader, { server }: Company): Promise<voi
   );
 }
 
-/** A replay is the one page that only a form leads to. */
+/** The search field of any page leads to the waiting change, which says why it was requested. */
+export async function search(bob: Reader, { server }: Company): Promise<void> {
+  await bob.logIn(`${server.url}/ui/policies`, 'bob');
+  await bob.page.getByRole('searchbox').fill('eckou');
+  await bob.page.keyboard.press('Enter');
+  await bob.sees(['payments/checkout', 'registry.shop.example/payments/checkout:2.4.0']);
+  await bob.keep('search');
+  await bob.press(
+    bob.main.getByRole('listitem').filter({ hasText: '2.4.0 in production' }).getByRole('link'),
+  );
+  await bob.sees([
+    'Card payments time out',
+    'PAY-482',
+    /Commit \w{7} proved/,
+    /Pipeline \d+ proved/,
+    'Merge request 57 stated',
+  ]);
+}
+
+/** Only a form leads to a replay. */
 export async function replay(frank: Reader, { server }: Company): Promise<void> {
   await frank.logIn(`${server.url}/ui/policies/replay`, 'frank');
   await frank.page.getByRole('combobox', { name: 'Environment' }).selectOption('staging');

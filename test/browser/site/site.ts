@@ -9,7 +9,7 @@ import { type Company, openCompany } from './company.ts';
 import { WALL } from './faults.ts';
 import { approver, complianceManager, engineer, operator } from './journeys.ts';
 import { asReader, type Reader } from './reader.ts';
-import { everyPage, liveUpdate, replay, secret, wallScreen, ZONE } from './reading.ts';
+import { everyPage, liveUpdate, replay, search, secret, wallScreen, ZONE } from './reading.ts';
 
 const NO_SCRIPT = { javaScriptEnabled: false } as const;
 const SECOND: Release = { application: APPLICATIONS.checkout, version: '2.5.0', replicas: 7 };
@@ -33,6 +33,7 @@ export async function checkSite(browser: Browser, { check }: Tally, folder: stri
       as(engineer),
     );
     await check('the platform engineer does the same without JavaScript', as(engineer, NO_SCRIPT));
+    await check('the search finds a change, whose page says who asks and why', as(search));
     await check('the overview fills a wall screen', as(wallScreen, { viewport: WALL }));
     await check(
       'the compliance manager goes from a control to a record, sees the exceptions, and gets a pack that verifies',

@@ -64,6 +64,52 @@ describe('the page of a change', () => {
   });
 });
 
+describe('the other forms on the page of a change', () => {
+  const GLASS = { answer: 'break-glass', incident: 'INC-9', hours: '2', users: 'bob, alice' };
+  const REVOKE = { answer: 'revoke', reason: 'wrong build' };
+  const usesOnly = (use: string) => open({ project: PROJECT.replace('[approval, waiver]', `[${use}]`) });
+
+  it('revoke the change, so that its approvals no longer count', async () => {
+    const world = await open();
+    for (const person of ['bob', 'carol']) await world.sign(world.change, person, YES);
+    world.pass(1);
+    expect(wordsOf(await world.get(await world.sign(world.change, 'bob', REVOKE), as('bob')))).toContain(
+      'no longer count',
+    );
+    expect([await stateOf(world), world.files()]).toEqual([
+      'waiting',
+      ['approval', 'approval', 'set-revocation'],
+    ]);
+  });
+
+  it('break the glass for the named users, within the limits of the Project', async () => {
+    const world = await usesOnly('break-glass');
+    await expect(world.post(world.change, as('carol'), GLASS)).rejects.toMatchObject(
+      refusal('UI_FORBIDDEN', 'does not let you use break-glass'),
+    );
+    await expect(world.post(world.change, as('bob'), { ...GLASS, hours: '5' })).rejects.toMatchObject(
+      refusal('UI_REQUEST', '1 to 4 whole hours'),
+    );
+    await world.sign(world.change, 'bob', GLASS);
+    expect((await exceptionsOf(world.site, 'all')).open).toMatchObject([
+      {
+        kind: 'break-glass',
+        ticket: 'INC-9',
+        until: '2026-12-17T16:30:00.000Z',
+        covers: expect.stringMatching(/alice.*bob/),
+      },
+    ]);
+  });
+
+  it.each([GLASS, REVOKE])('need a login with the use for $answer', async (form) => {
+    const world = await usesOnly('waiver');
+    expect(bodyOf(await world.get(world.change, as('bob')))).not.toContain(`value="${form.answer}"`);
+    await expect(world.post(world.change, as('bob'), form)).rejects.toMatchObject(
+      refusal('UI_FORBIDDEN', 'login.uses'),
+    );
+  });
+});
+
 describe('the list of approvals', () => {
   it('shows a change to the people who can approve it, and to others as waiting for them', async () => {
     const world = await open();
@@ -631,7 +677,7 @@ describe('a set of version 2', () => {
     const world = await open({ decision: { with: { set, change } } });
     const page = wordsOf(await world.get(world.change, as('bob')));
     expect(page).toMatch(
-      /You also sign .* Application shop Revision v2 Deletes 1 object .*NetworkPolicy .*closed/,
+      /A signature covers exactly these objects, the application shop, the revision v2 and 1 deletion\. .*NetworkPolicy .*closed/,
     );
     expect(page).toContain('approve PATH --listing set.txt');
     expect(wordsOf(await world.post(world.change, as('bob'), YES))).toContain(

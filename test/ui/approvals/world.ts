@@ -11,6 +11,7 @@ import { writeTrust } from '../../../project/ledger/state.ts';
 import { approvalsSection } from '../../../ui/approvals/index.ts';
 import { openSite } from '../../../ui/open.ts';
 import { ADDRESSES, type Reply, type SignReply, type Sources, type Visitor } from '../../../ui/site/index.ts';
+import { reviewOf } from '../decisions/world.ts';
 import {
   bodyOf,
   type Decided,
@@ -86,7 +87,7 @@ export const plain = (text: string): string =>
 export async function approvalsOver(sources: Sources) {
   const site = await openSite(sources);
   await site.records.catchUp();
-  const section = approvalsSection(site);
+  const section = { routes: [approvalsSection(site), reviewOf(site)].flatMap(({ routes }) => routes) };
   const get = (address: string, visitor?: Visitor): Promise<Reply> => visit(section, address, visitor);
   const post = (address: string, visitor: Visitor, form: Record<string, string>) =>
     visit(section, address, visitor, form);
@@ -161,7 +162,7 @@ export async function openWorld({
   return {
     ...world,
     ...{ clock, current, folder, id, set: set.digest.sha256, decision: readDecision(statement) },
-    change: ADDRESSES.approval('production', set.digest.sha256),
+    change: ADDRESSES.change('production', set.digest.sha256),
     waive: (rule: string) => ADDRESSES.newWaiver('production', { rule, object: OBJECT, decision: id }),
     files: () =>
       readdirSync(folder)

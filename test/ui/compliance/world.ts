@@ -71,7 +71,10 @@ export async function openWorld(given: Given) {
       approvedSet: unused,
       recordKeys: unused,
       reread: unused,
+      vouchForLogin: unused,
     },
+    requests: async () => [],
+    requestContent: async () => undefined,
     signReport: async (list) => {
       const ledger = openState(state, SIGNER, { now: () => NOW });
       return ledger

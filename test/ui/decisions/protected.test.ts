@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The status of an allow in an environment whose webhook requires a record.
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { openLedgerReader } from '../../../attest/index.ts';
-import { writeTrust } from '../../../project/ledger/state.ts';
-import { decisionsSection } from '../../../ui/decisions/index.ts';
 import { bundleOf, check, closeWorlds, type Given, openWorld, started } from '../deployments/world.ts';
-import { bodyOf, SIGNER, visit } from '../site.ts';
+import { bodyOf } from '../site.ts';
 import { titleOf } from './world.ts';
 
 afterEach(closeWorlds);
@@ -15,11 +12,9 @@ const OTHER_PROJECT = { startRefusal: { message: 'it was decided under another P
 
 /** The answer to a pipeline that polls the older check, and the heading of its page. */
 async function statusIn(given: Given): Promise<readonly string[]> {
-  const { site } = await openWorld(given);
-  writeTrust(site.place.state, SIGNER, (await openLedgerReader(await site.rows())).trustedRoot());
-  const section = decisionsSection(site);
-  const { status, next, reasons } = JSON.parse(bodyOf(await visit(section, `/v1/decisions/${older.id}`)));
-  const title = titleOf(await visit(section, `/ui/decisions/${older.id}`));
+  const { get } = await openWorld(given);
+  const { status, next, reasons } = JSON.parse(bodyOf(await get(`/v1/decisions/${older.id}`)));
+  const title = titleOf(await get(`/ui/decisions/${older.id}`));
   return [[status, next, ...reasons.map(({ code }: { code: string }) => code)].join(' '), title];
 }
 

@@ -114,7 +114,7 @@ describe('a decision that lacks only approvals', () => {
       page: `/ui/decisions/${id}`,
     });
     const words = wordsOf(await world.get(`/ui/decisions/${id}`, visitorWith({ person: 'carol' })));
-    expect(words).toContain('Get the approval of carol as security');
+    expect(words).toContain('It needs 1 approval as security. You can approve it.');
     expect(words).toContain('Review and approve');
 
     await approve('carol', set.digest.sha256);

@@ -12,9 +12,20 @@ import { openSite } from '../../../ui/open.ts';
 import { readOwnRules } from '../../../ui/policies/own.ts';
 import { replayProposal } from '../../../ui/policies/replay.ts';
 import { policiesSection } from '../../../ui/policies/section.ts';
-import type { Reply, Sources, Visitor } from '../../../ui/site/index.ts';
+import { reviewSection } from '../../../ui/review/index.ts';
+import type { Reply, Section, Site, Sources, Visitor } from '../../../ui/site/index.ts';
 import { directly } from '../jobs/direct.ts';
-import { bodyOf, type Decided, decided, type Given, record, SIGNER, testSources, visit } from '../site.ts';
+import {
+  bodyOf,
+  type Decided,
+  decided,
+  follow,
+  type Given,
+  record,
+  SIGNER,
+  testSources,
+  visit,
+} from '../site.ts';
 
 /** Answers each key once. */
 function withoutThread<Question, Answer>(
@@ -31,6 +42,8 @@ function withoutThread<Question, Answer>(
   };
 }
 
+export const reviewOf = (site: Site): Section => reviewSection(site, withoutThread(explainer()));
+
 export async function worldOver(sources: Sources) {
   const site = await openSite(sources);
   await site.records.catchUp();
@@ -39,8 +52,8 @@ export async function worldOver(sources: Sources) {
     rules: withoutThread(readOwnRules),
     replay: directly(replayProposal),
   });
-  const both = { routes: [...decisions.routes, ...policies.routes] };
-  const get = (address: string, visitor?: Visitor): Promise<Reply> => visit(both, address, visitor);
+  const both = { routes: [...decisions.routes, ...reviewOf(site).routes, ...policies.routes] };
+  const get = (address: string, visitor?: Visitor): Promise<Reply> => follow(both, address, visitor);
   const post = (form: Record<string, string>, visitor?: Visitor) =>
     visit(both, '/ui/policies/replay', visitor, form);
   return {
@@ -86,9 +99,12 @@ export async function openWorld(given: Given = {}) {
 
 export type World = Awaited<ReturnType<typeof openWorld>>;
 
-/** The words of a page's heading. */
+/** The words of a page's heading. On the page of a change, the heading of its check. */
 export const titleOf = (reply: Reply): string =>
-  /<h1>(.*?)<\/h1>/s.exec(bodyOf(reply))?.[1]?.replace(/<[^>]*>/g, '') ?? '';
+  (/<h3 id="check">(.*?)<\/h3>/s.exec(bodyOf(reply)) ?? /<h1>(.*?)<\/h1>/s.exec(bodyOf(reply)))?.[1]?.replace(
+    /<[^>]*>/g,
+    '',
+  ) ?? '';
 
 /** The bytes of a download. */
 export function bytesOf(reply: Reply): Uint8Array {

@@ -110,7 +110,7 @@ describe('drift', () => {
       'unknown, because the server cannot read deployments.apps in shop (forbidden).',
     );
     await add(compared(HOUR));
-    expect(await said()).toBe('none.');
+    expect(await said()).toBe(`none as of ${ago(HOUR)}, when the server last signed a statement.`);
     await add(drifts(HOUR / 2, { cluster: {} }));
     expect(await said()).toBe('unknown, because the server has no connection to the cluster.');
   });
@@ -140,7 +140,7 @@ describe('drift', () => {
       'No key of the webhook has signed it',
     );
     await add(drifts(HOUR / 2, { ended: [SCALED] }));
-    expect((await status()).text).toContain('drift none.');
+    expect((await status()).text).toContain(`drift none as of ${ago(HOUR / 2)}, `);
     expect(wordsOf(await get(ADDRESSES.drift('production')))).not.toContain(row);
   });
 
@@ -233,10 +233,16 @@ describe('the state at an earlier time', () => {
     );
   });
 
+  it('is that of the start of the day for a plain date', async () => {
+    const { status } = await openStory();
+    expect(await status('--at', '2026-01-01')).toEqual(await status('--at', '2026-01-01T00:00:00Z'));
+    expect((await status('--at', '2026-01-01')).exit).toBe(0);
+  });
+
   it('is refused for the future and for a malformed time, by the command and by the server', async () => {
     const { status, site } = await openStory();
     const section = overviewSection(site);
-    for (const time of [ago(-1), 'yesterday', '2026-02-30T00:00:00Z']) {
+    for (const time of [ago(-1), 'yesterday', '2026-02-30T00:00:00Z', '2026-02-30']) {
       expect((await status('--at', time)).exit).toBe(2);
       await expect(visit(section, `/v1/reports/history?at=${time}`)).rejects.toMatchObject({
         code: 'UI_REQUEST',

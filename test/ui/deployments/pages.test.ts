@@ -19,14 +19,13 @@ describe('the deployment pages', () => {
     const page = await get(pageOf(waiting));
     for (const text of [
       'web 2 waits for approval in production',
-      'Get 2 approvals as security Ask bob and carol',
-      'alice security cannot approve',
+      'It needs 2 approvals as security. Ask bob or carol.',
+      'alice security Cannot: requested the change',
       'Deployment shop/web',
       'registry.example/web:2',
     ])
       expect(wordsOf(page)).toContain(text);
-    for (const address of [ADDRESSES.approval('production', waiting.set), ADDRESSES.decision(waiting.id)])
-      expect(bodyOf(page)).toContain(`href="${address}"`);
+    expect(bodyOf(page)).toContain(`href="${ADDRESSES.decision(waiting.id)}"`);
     const invited = await Promise.all(
       ['bob', 'alice'].map(async (person) => wordsOf(await get(pageOf(waiting), visitorWith({ person })))),
     );
@@ -68,7 +67,7 @@ describe('the deployment pages', () => {
       'web 1 is blocked web 1. It was denied by pod.privileged.',
     );
     expect(wordsOf(await get(pageOf(denied)))).toContain(
-      'pod.privileged Ask for a waiver Deployment shop/web high',
+      'Deployment shop/web 1 finding About the whole object Not met: Containers are not privileged high pod.privileged About this rule · Ask for a waiver',
     );
     expect(wordsOf(await get('/ui/deployments/production'))).toMatch(
       /The webhook refuses 1 change bundle.* No trusted key signed it Sign it again/,

@@ -3,21 +3,33 @@
 import { createPublicKey, hash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { openLedger, signStatement } from '../../../attest/index.ts';
+import { openLedger, openLedgerReader, signStatement } from '../../../attest/index.ts';
 import type { ApprovedSet } from '../../../engine/delivery/bundle/set.ts';
+import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
 import type { AppliedPredicate } from '../../../engine/delivery/timeline/applied.ts';
 import type { DeliveryEvent, Start } from '../../../engine/delivery/timeline/events.ts';
 import { appliedStatement, eventStatements } from '../../../engine/delivery/timeline/statements.ts';
 import { readDecision } from '../../../engine/record/predicate.ts';
+import { writeTrust } from '../../../project/ledger/state.ts';
 import { openChanges } from '../../../ui/changes/index.ts';
 import type { LogReader } from '../../../ui/cluster/index.ts';
+import { decisionsSection } from '../../../ui/decisions/index.ts';
 import { deploymentsSection } from '../../../ui/deployments/index.ts';
 import { openPeople } from '../../../ui/people/index.ts';
 import { openRecordIndex } from '../../../ui/records/index.ts';
-import type { ApprovalState, ServerLink, Site, Sources, Visitor } from '../../../ui/site/index.ts';
+import { searchSection } from '../../../ui/search/index.ts';
+import type {
+  ApprovalState,
+  RequestContent,
+  ServerLink,
+  Site,
+  Sources,
+  Visitor,
+} from '../../../ui/site/index.ts';
 import type { newSigner } from '../../attest/fixture.ts';
 import { identityOf, JWKS, LOGIN } from '../approvals/world.ts';
-import { type Decided, decided, NOW, record, SIGNER, testSources, visit } from '../site.ts';
+import { reviewOf } from '../decisions/world.ts';
+import { type Decided, decided, follow, NOW, record, SIGNER, testSources } from '../site.ts';
 
 export const PROJECT = `environments:
   - {name: dev, tier: development, namespaces: [dev]}
@@ -128,6 +140,9 @@ export interface Given {
   readonly project?: string | undefined;
   readonly records?: readonly (Checked | Uint8Array)[];
   readonly bundles?: readonly ApprovedSet[];
+  /** The changes that `deploy` has requested, and the content of each. */
+  readonly requests?: readonly ChangeSummary[];
+  readonly content?: RequestContent;
   /** The approvals of some sets. The others have none. */
   readonly approvals?: ReadonlyMap<string, ApprovalState>;
   readonly sources?: Partial<Sources>;
@@ -136,15 +151,18 @@ export interface Given {
 
 const bytesOf = (one: Checked | Uint8Array): Uint8Array => (one instanceof Uint8Array ? one : one.statement);
 
-function serverWith(bundles: readonly ApprovedSet[]): ServerLink {
+function serverWith({ bundles = [], requests = [], content }: Given): ServerLink {
   return {
     health: async () => [],
     published: async () => [],
     sets: async () => [...bundles],
     approvedSet: async (digest) => bundles.find((one) => one.record === digest),
     recordKeys: async () => [createPublicKey(SIGNER.publicKeyPem).export({ format: 'der', type: 'spki' })],
+    requests: async () => requests,
+    requestContent: async () => content,
     signReport: () => Promise.reject(new Error('deployments sign nothing')),
     reread: async () => undefined,
+    vouchForLogin: async (text) => text,
   };
 }
 
@@ -155,12 +173,19 @@ export async function closeWorlds(): Promise<void> {
 }
 
 export async function openWorld(given: Given = {}) {
-  const { project, records = [], bundles = [], approvals } = { project: PROJECT, ...given };
+  const { project, records = [], approvals } = { project: PROJECT, ...given };
   const sources = await testSources({
     ...(project !== undefined && { project }),
-    records: records.map(bytesOf),
-    sources: { server: serverWith(bundles), ...given.sources },
+    sources: { server: serverWith(given), ...given.sources },
   });
+  // A record verifies only if its ledger is older.
+  await openLedger({
+    directory: sources.place.state,
+    now: () => new Date('2026-01-01'),
+    create: true,
+  }).close();
+  await record(sources.place.state, records.map(bytesOf));
+  writeTrust(sources.place.state, SIGNER, (await openLedgerReader(await sources.rows())).trustedRoot());
   const folder = sources.host.homeDirectory;
   mkdirSync(join(folder, 'signed'));
   writeFileSync(join(folder, 'jwks.json'), JWKS);
@@ -173,13 +198,15 @@ export async function openWorld(given: Given = {}) {
   const site: Site = { ...views, changes: openChanges(views) };
   await index.catchUp();
   const section = deploymentsSection(site, given.logs);
+  const others = [reviewOf(site), decisionsSection(site), searchSection(site)];
+  const all = { routes: [section, ...others].flatMap(({ routes }) => routes) };
   opened.push(async () => {
     await section.close?.();
     for (const one of [site.changes, real, index, sources]) await one.close();
   });
   return {
     site,
-    get: (address: string, visitor?: Visitor) => visit(section, address, visitor),
+    get: (address: string, visitor?: Visitor) => follow(all, address, visitor),
     /** Each change as `name: stage (way)`, the newest first. */
     async stages(): Promise<readonly string[]> {
       const { changes } = await site.changes.list({ scope: 'all', limit: 50 });

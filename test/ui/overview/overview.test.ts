@@ -92,6 +92,9 @@ const serverWith = (health: ServerLink['health']): ServerLink => ({
   approvedSet: async () => undefined,
   recordKeys: async () => [],
   reread: async () => undefined,
+  vouchForLogin: async (text) => text,
+  requests: async () => [],
+  requestContent: async () => undefined,
   signReport: () => Promise.reject(new Error('not used')),
 });
 const HEALTHY = { server: serverWith(async () => [GOOD]) };
@@ -291,26 +294,29 @@ describe('the overview page', () => {
     ],
   };
 
-  it('shows the last approver, the waiting changes with their approvers, and the running changes', async () => {
+  it('has one row for an application, with what runs and what waits, and one line for a healthy webhook', async () => {
     const reply = await visit(overviewSection({ ...site, changes }), '/ui?environment=production');
     expect(wordsOf(reply)).toContain(
-      'Approved last carol shop 1.1, 17 Dec 2026, 12:00 UTC Waits for approval shop 1.2 2 h for bob or dave (security) Blocked or not applied shop 1.3 blocked It was denied. shop 1.1 not applied It may be applied. Runs now shop 1.0',
+      'Application production shop 1.0 1.2 waits 2 h for bob or dave (security) 1.3 blocked It was denied. 1.1 not applied 1 environment',
     );
-    expect(bodyOf(reply)).toContain('<li class="pen"><b>carol</b>');
+    expect(wordsOf(reply)).toContain('production shop 1.1 by carol, 17 Dec 2026, 12:00 UTC');
+    expect(bodyOf(reply)).toMatch(
+      /<div id="health" class="ov-line">\n<details><summary>.*The webhook is healthy/,
+    );
   });
 
   it('does not wait for the changes of a large ledger, says so, and announces them', async () => {
     const slow = Promise.withResolvers<readonly Change[]>();
     const records = { ...site.records, progress: () => ({ done: 100_000, total: 100_000 }) };
     const own = overviewSection({ ...site, records, changes: { ...changes, running: () => slow.promise } });
-    expect(wordsOf(await visit(own, '/ui'))).toMatch(/still being read.*Runs now Unknown/);
+    expect(wordsOf(await visit(own, '/ui'))).toMatch(/still being read.*changes may be missing\. Unknown/);
     const announced = new Promise((resolve) => site.updates.listen(resolve));
     slow.resolve([change('shop 1.0', {})]);
     await announced;
-    expect(wordsOf(await visit(own, '/ui'))).toContain('Runs now shop 1.0');
+    expect(wordsOf(await visit(own, '/ui'))).toContain('Application staging production shop 1.0');
   });
 
-  it('sends an approver to the approval, and others to the change', async () => {
+  it('sends an approver and others to the page of the change', async () => {
     const waits = async (name: string) =>
       (
         await summaryOf(
@@ -320,20 +326,20 @@ describe('the overview page', () => {
         )
       ).attention.find(({ state }) => state === 'waiting')?.href;
     expect([await waits('bob'), await waits('alice')]).toEqual(
-      ['approvals', 'deployments'].map((page) => `/ui/${page}/production/changes/${'a'.repeat(64)}`),
+      Array(2).fill(`/ui/changes/production/${'a'.repeat(64)}`),
     );
   });
 
   it.each([
     [5, 5],
-    [30, 0],
-  ])('shows %i environments in %i columns, or as a table if there are too many', async (count, columns) => {
+    [30, 1],
+  ])('shows the versions of %i environments in %i columns', async (count, columns) => {
     const records = Array.from({ length: count }, (_, index) => ({ environment: `place-${index}` }));
-    const body = bodyOf(await visit(overviewSection(await siteWith({ records })), '/ui'));
-    expect([body.split('class="ov-place"').length - 1, body.includes(`>place-${count - 1}</a>`)]).toEqual([
-      columns,
-      true,
-    ]);
+    const body = bodyOf(await visit(overviewSection({ ...(await siteWith({ records })), changes }), '/ui'));
+    expect([
+      body.match(/<th scope="col">(?:place-\d+|Versions)</g)?.length,
+      body.includes(`>place-${count - 1}</a>`),
+    ]).toEqual([columns, true]);
   });
 
   it('says what to do in a fresh folder', async () => {

@@ -17,6 +17,7 @@ import { objectLabel } from '../../diff/index.ts';
 import { anyOf, waitsFor } from '../../people/index.ts';
 import {
   ADDRESSES,
+  isNamedIn,
   numberIn,
   type Reply,
   type Site,
@@ -52,7 +53,7 @@ function needsPart(text: string, able: readonly string[], { person }: Visitor): 
 
 function waitingOf({ changes, requests }: ApprovalEntries, visitor: Visitor): readonly WaitingRow[] {
   const ofChanges = changes.map((change) => ({
-    name: html`${namePart({ kind: 'change', name: change.name, href: ADDRESSES.approval(change.environment, change.set) })}<small>${plural(change.objects, 'object')}</small>`,
+    name: html`${namePart({ kind: 'change', name: change.name, href: ADDRESSES.change(change.environment, change.set) })}<small>${plural(change.objects, 'object')}</small>`,
     ...{ environment: change.environment, requester: change.requester, since: Date.parse(change.since) },
     needs: change.approvals.roles
       .filter(({ given, count }) => given.length < count)
@@ -69,7 +70,7 @@ function waitingOf({ changes, requests }: ApprovalEntries, visitor: Visitor): re
     name: html`${namePart({ kind: 'waiver', name: rule, href: ADDRESSES.waiver(environment, id) })}<small>${objectLabel(object)}</small>`,
     ...{ environment, requester, since: Date.parse(notBefore) },
     needs: needsPart('A second person', able, visitor),
-    isMine: able.includes(visitor.person ?? ''),
+    isMine: requester !== visitor.person && isNamedIn(able, visitor),
   }));
   return [...ofChanges, ...ofWaivers].sort((a, b) => a.since - b.since);
 }

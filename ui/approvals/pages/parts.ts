@@ -48,7 +48,7 @@ export const commandsPart = (
   html`<div class="folds">${fold(
     html`<span><b>On the command line</b></span>`,
     html`<div class="inside">${sentence === undefined ? undefined : html`<p>${sentence}</p>`}${commands.map(
-      (words) => commandPart(commandLine(['countersign', ...words, '--env', environment, '--key', 'KEY'])),
+      (words) => commandPart(commandLine(['countersign', ...words, '--env', environment])),
     )}</div>`,
     isOpen,
   )}</div>`;

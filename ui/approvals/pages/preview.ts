@@ -47,7 +47,7 @@ export function previewPage(
     }),
     section('The statement', 'The same content as in the bytes below, in words.', meaningPart(plan.draft)),
     section(
-      `The ${bytes.length} bytes`,
+      'The bytes',
       'The provider puts their digest into your ID token as the nonce. The token is your signature.',
       bytesPart(bytes, true),
     ),

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // HTML fragments about a statement, before and after it is signed in the browser: its fields, its bytes, and where its file is stored.
 import { nonceOf } from '../../../attest/login/index.ts';
-import { at, textAt } from '../../../base/json/fields.ts';
+import { at, textAt, textsAt } from '../../../base/json/fields.ts';
 import { statementId } from '../../../engine/approvals/index.ts';
 import type { Draft } from '../../../project/people/draft.ts';
 import {
   capitalised,
+  fold,
   type Html,
   html,
   mark,
@@ -49,6 +50,8 @@ export function meaningPart({
     ['Policies', shown(digest, 'policiesDigest', 'sha256')],
     ['Comment', shown(wordsPart, 'comment')],
     ['Reason', shown(wordsPart, 'reason')],
+    ['Incident', shown(String, 'incident')],
+    ['Users', kind === 'break-glass' ? textsAt(predicate, 'users').join(', ') || 'everybody' : undefined],
     ['Ticket', shown(String, 'ticket')],
     ['From', shown(timePart, 'time') ?? shown(timePart, 'notBefore')],
     [
@@ -60,19 +63,22 @@ export function meaningPart({
   ]);
 }
 
-/** The bytes of a statement with their digest. `isLogin` adds the nonce, which is the digest as the provider receives it. */
+/** The bytes of a statement with their digest, folded away. `isLogin` adds the nonce, which is the digest as the provider receives it. */
 export const bytesPart = (bytes: Uint8Array, isLogin: boolean): Html =>
-  html`<div class="stack"><pre class="command approvals-bytes"><code id="statement">${Buffer.from(bytes).toString('utf8')}</code></pre>${factsPart(
-    [
-      ['SHA-256', html`<code>${statementId(bytes)}</code>`],
+  fold(
+    html`<span><b>Show the ${bytes.length} bytes and their digest</b></span>`,
+    html`<div class="stack"><pre class="command approvals-bytes"><code id="statement">${Buffer.from(bytes).toString('utf8')}</code></pre>${factsPart(
       [
-        'Nonce',
-        isLogin
-          ? html`<code>${nonceOf(bytes)}</code> <small>the same digest in base64url</small>`
-          : undefined,
+        ['SHA-256', html`<code>${statementId(bytes)}</code>`],
+        [
+          'Nonce',
+          isLogin
+            ? html`<code>${nonceOf(bytes)}</code> <small>the same digest in base64url</small>`
+            : undefined,
+        ],
       ],
-    ],
-  )}</div>`;
+    )}</div>`,
+  );
 
 /** Lists the destinations of a file, and which checks will count it. `isStored` is false for the preview. */
 export function destinationsPart(

@@ -141,14 +141,16 @@ async function effectOf(site: Site, { signed, gathered }: StatementView): Promis
     const link = html`<a href="${ADDRESSES.waiver(environment, request.id)}">The waiver of ${request.rule}</a>`;
     if (request.state === 'waiting')
       return html`${link} waits for ${request.able.length === 0 ? 'a second person' : listed(request.able, 'or')}. Send them its address.`;
-    return html`${link} is ${request.state}.${request.state === 'approved' ? ' Run the check again to use it.' : undefined}`;
+    return html`${link} is ${request.state}.${request.state === 'approved' ? ' Request the change again to use it.' : undefined}`;
   }
   if (signed.kind === 'revocation') {
     const target = gathered.signed.find(({ id }) => id === digest);
     if (target === undefined) return 'The statement that it revokes is not known here.';
     const link = html`<a href="${ADDRESSES.statement(environment, digest, target.person)}">The ${target.kind} of ${target.person}</a>`;
-    return html`${link} ${revocationsOf(gathered.signed)(target) ? 'no longer counts. The next check knows this.' : 'still counts, because this signer may not revoke it.'}`;
+    return html`${link} ${revocationsOf(gathered.signed)(target) ? 'no longer counts.' : 'still counts, because this signer may not revoke it.'}`;
   }
+  if (signed.kind === 'set-revocation')
+    return html`${mark('deny', 'Revoked.')} The records and approvals of <a href="${ADDRESSES.change(environment, digest)}">the change</a> no longer count. Objects that already run stay.`;
   // Waivers were handled above, so their list is empty. No entry means another kind of statement, such as a break-glass.
   const own = answersIn(gathered, [], site.host.now()).find(
     (one) => one.statement === signed.id && one.person === signed.person,
@@ -159,7 +161,7 @@ async function effectOf(site: Site, { signed, gathered }: StatementView): Promis
   if (!entry.counts)
     return html`It does not count now, because ${entry.why}.${change && html` See ${name}.`}`;
   if (signed.kind === 'rejection')
-    return html`${mark('deny', 'Rejected.')} ${name} is denied by each new check in ${environment} until ${signed.person} revokes this. ${atAdmission(site, environment)}`;
+    return html`${mark('deny', 'Rejected.')} ${name} is denied in ${environment} until ${signed.person} revokes this. ${atAdmission(site, environment)}`;
   if (change === undefined) return html`No check of its set is in this ledger.`;
   return html`${mark('allow', 'Approved.')} See ${name}. ${change.note}${change.remedy && ` ${capitalised(change.remedy)}.`}`;
 }

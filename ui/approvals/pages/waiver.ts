@@ -20,7 +20,7 @@ import {
 } from '../../../reports/html/parts/index.ts';
 import { objectLabel } from '../../diff/index.ts';
 import type { WaiverRequest } from '../../people/index.ts';
-import { ADDRESSES, type Reply, type Site, type Visit, type Visitor } from '../../site/index.ts';
+import { ADDRESSES, isNamedIn, type Reply, type Site, type Visit, type Visitor } from '../../site/index.ts';
 import { answersIn, newestFirst } from '../entries.ts';
 import { waiverApprovalRefusal, waiverRevocationRefusal } from '../sign/refusals.ts';
 import { type WaiverSubject, waiverAt } from '../subjects.ts';
@@ -83,11 +83,12 @@ function leadOf({ state, waiver, expires }: WaiverRequest, isComplete: boolean):
   return html`${mark('waived', 'Approved.')} It counts until ${timePart(waiver?.expires ?? expires)}.`;
 }
 
-function secondLine({ state, waiver, able }: WaiverRequest, { person = '' }: Visitor): SignatureLine {
+function secondLine({ state, waiver, able, requester }: WaiverRequest, visitor: Visitor): SignatureLine {
   if (waiver !== undefined && state !== 'waiting')
     return { kind: 'pen', name: waiver.approver, note: html`Approved it, ${timePart(waiver.notBefore)}` };
   if (state !== 'waiting') return { kind: 'open', name: 'Not signed', note: 'No approval counts' };
-  if (able.includes(person)) return { kind: 'yours', name: 'Your signature', note: 'You can approve it' };
+  if (requester !== visitor.person && isNamedIn(able, visitor))
+    return { kind: 'yours', name: 'Your signature', note: 'You can approve it' };
   return {
     kind: 'open',
     name: 'Not signed',

@@ -5,7 +5,7 @@ import { madeFrom } from '../../../project/people/made.ts';
 import { textIn, UiError } from '../../site/index.ts';
 
 /** The limits of the published schemas. */
-const LONGEST = { comment: 4096, reason: 4096, ticket: 256 } as const;
+const LONGEST = { comment: 4096, reason: 4096, ticket: 256, incident: 256, users: 4096 } as const;
 type TextField = keyof typeof LONGEST;
 
 /** A page cannot show these characters as they are, and a signer must see every byte. */
@@ -31,6 +31,17 @@ export function requiredTextIn(form: URLSearchParams, name: TextField, message: 
   const text = optionalTextIn(form, name);
   if (text !== undefined) return text;
   throw new UiError('UI_REQUEST', message, 'go back, and fill in the field');
+}
+
+/** The length of a break-glass in hours. @throws {UiError} UI_REQUEST */
+export function hoursIn(form: URLSearchParams, most: number): number {
+  const text = textIn(form, 'hours') ?? '';
+  if (/^[1-9]\d{0,3}$/.test(text) && Number(text) <= most) return Number(text);
+  throw new UiError(
+    'UI_REQUEST',
+    `a break-glass must last 1 to ${most} whole hours`,
+    'go back, and choose another length',
+  );
 }
 
 /** The length of a waiver in days. @throws {UiError} UI_REQUEST */

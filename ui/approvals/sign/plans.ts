@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns a posted form of the web UI into the statement to sign: an approval, a rejection, a waiver or a revocation. The same form, time and
 // Project always give the same bytes, so the preview and the signature agree.
+import { HOUR_MS } from '../../../base/units.ts';
 import {
   type AnySignedStatement,
   EXCLUSION_PHRASES,
@@ -12,21 +13,26 @@ import {
 import type { Draft } from '../../../project/people/draft.ts';
 import {
   approvalDraft,
+  BREAK_GLASS_HOURS,
+  breakGlassDraft,
   type DraftContext,
   rejectionDraft,
   revocationDraft,
   secondDraft,
+  setRevocationDraft,
   waiverDraft,
 } from '../../../project/people/drafts.ts';
 import { ADDRESSES, choiceIn, notFound, type Site, textIn, UiError, type Visit } from '../../site/index.ts';
 import { changeAt, findingAt, requestsIn, statementAt, waiverAt } from '../subjects.ts';
-import { daysIn, optionalTextIn, requiredTextIn, waiverScopesOf } from './fields.ts';
+import { daysIn, hoursIn, optionalTextIn, requiredTextIn, waiverScopesOf } from './fields.ts';
 import {
   answerRefusal,
   approveRefusal,
   approverRolesOf,
+  breakGlassRefusal,
   loginRefusal,
   rejectRefusal,
+  setRevocationRefusal,
   waiverApprovalRefusal,
   waiverRequestRefusal,
   waiverRevocationRefusal,
@@ -69,22 +75,37 @@ function answerIn<Word extends string>(form: URLSearchParams, words: readonly Wo
   throw new UiError('UI_REQUEST', 'the form has no answer', `go back, and choose ${words.join(' or ')}`);
 }
 
-/** Approves or rejects a change. Each `…Refusal` returns why the visitor may not sign, or undefined. */
+/** Approves, rejects or revokes a change, or breaks the glass of its environment. Each `…Refusal` returns why the visitor may not sign, or undefined. */
 export const changePlan: Planner = async (site, visit, time) => {
   const { visitor, form } = visit;
   const subject = await changeAt(site, visit);
   const { environment, set, name } = subject.change;
+  const [answer, role = ''] = [
+    answerIn(form, ['approve', 'reject', 'revoke', 'break-glass']),
+    textIn(form, 'role'),
+  ];
+  const address = ADDRESSES.change(environment, set);
+  if (answer === 'break-glass') {
+    refuseIf(breakGlassRefusal(site, visitor, environment));
+    return breakGlassPlan(form, address, draftContextOf(site, environment, time));
+  }
+  if (answer === 'revoke') {
+    refuseIf(setRevocationRefusal(site, visitor, subject));
+    const reason = requiredTextIn(form, 'reason', 'a revocation requires a reason');
+    return {
+      draft: setRevocationDraft({ set, reason }, draftContextOf(site, environment, time)),
+      ...{ title: `revocation of ${name}`, address, fields: { answer, reason }, faultIn: () => undefined },
+    };
+  }
   refuseIf(answerRefusal(site, visitor, subject));
   const context = draftContextOf(site, environment, time);
-  const [answer, role = ''] = [answerIn(form, ['approve', 'reject']), textIn(form, 'role')];
-  const roles = approverRolesOf(context.project, environment, visitor.person);
+  const roles = approverRolesOf(context.project, environment, visitor);
   if (!roles.includes(role))
     throw new UiError(
       'UI_FORBIDDEN',
       `you do not have the role ${JSON.stringify(role)}`,
       `answer as ${roles.join(' or ')}`,
     );
-  const address = ADDRESSES.approval(environment, set);
   if (answer === 'reject') {
     refuseIf(rejectRefusal(visitor, subject));
     const reason = requiredTextIn(form, 'comment', 'a rejection requires a reason');
@@ -121,6 +142,19 @@ export const changePlan: Planner = async (site, visit, time) => {
     },
   };
 };
+
+function breakGlassPlan(form: URLSearchParams, address: string, context: DraftContext): SigningPlan {
+  const incident = requiredTextIn(form, 'incident', 'a break-glass requires the id of an incident');
+  const hours = hoursIn(form, context.environment.breakGlass?.longestHours ?? BREAK_GLASS_HOURS);
+  const [reason, users] = [optionalTextIn(form, 'reason'), optionalTextIn(form, 'users')];
+  const until = new Date(context.now.getTime() + hours * HOUR_MS).toISOString();
+  const named = users?.split(',').map((user) => user.trim()) ?? [];
+  return {
+    draft: breakGlassDraft({ incident, until, reason, users: named }, context),
+    ...{ title: `break-glass for ${incident}`, address, faultIn: () => undefined },
+    fields: { answer: 'break-glass', incident, hours: String(hours), reason, users },
+  };
+}
 
 const revoking = (
   target: AnySignedStatement,

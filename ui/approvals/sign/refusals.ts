@@ -2,13 +2,19 @@
 // Decides whether a visitor may sign an approval, a rejection or a waiver in the browser. Each `…Refusal` function returns the reason why
 // not, or undefined. A page shows that reason instead of its form, and plans.ts throws it if the form is posted anyway.
 
-import { isWaivable, mostDays, roleFault, signatoriesOf } from '../../../engine/approvals/index.ts';
+import {
+  isSignerAmong,
+  isWaivable,
+  mostDays,
+  roleFault,
+  signatoriesOf,
+} from '../../../engine/approvals/index.ts';
 import type { Project } from '../../../engine/config/project.ts';
 import { hasSameSettings } from '../../../engine/record/binding.ts';
 import { trustOf } from '../../../project/people/standing.ts';
 import { listed, shortDigest } from '../../../reports/html/parts/index.ts';
 import type { WaiverRequest } from '../../people/index.ts';
-import { type Site, type Stage, UiError, type Visitor } from '../../site/index.ts';
+import { isNamedIn, type Site, type Stage, UiError, type Visitor } from '../../site/index.ts';
 import type { ChangeSubject, FindingSubject } from '../subjects.ts';
 
 const forbidden = (message: string, hint: string): UiError => new UiError('UI_FORBIDDEN', message, hint);
@@ -18,12 +24,12 @@ const ask = (names: readonly string[]): string =>
   names.length === 0 ? 'ask an administrator to name more people in the Project' : `ask ${either(names)}`;
 const BY_KEY = 'sign with your key on the command line';
 
-/** Why this visitor's login cannot sign approvals, or waivers, in an environment. */
+/** Why this visitor's login cannot sign approvals, waivers or a break-glass in an environment. */
 export function loginRefusal(
   site: Site,
-  { how, person }: Visitor,
+  { how, person, groups }: Visitor,
   environment: string,
-  use: 'approval' | 'waiver',
+  use: 'approval' | 'waiver' | 'break-glass',
 ): UiError | undefined {
   const project = site.found()?.project;
   if (!project?.environments.some(({ name }) => name === environment))
@@ -43,7 +49,7 @@ export function loginRefusal(
       `a login cannot sign here, because login.environments of the Project lacks ${JSON.stringify(environment)}`,
       BY_KEY,
     );
-  return project.people?.some(({ name }) => name === person)
+  return groups !== undefined || project.people?.some(({ name }) => name === person)
     ? undefined
     : forbidden(
         'your login belongs to no person in the Project',
@@ -65,13 +71,19 @@ const OPEN_STAGES: readonly Stage[] = [
 
 export const isOpenForAnswers = ({ change }: ChangeSubject): boolean => OPEN_STAGES.includes(change.stage);
 
-/** The roles in which `person` may approve or reject changes in the environment `name`. */
-export function approverRolesOf(project: Project | undefined, name: string, person = ''): readonly string[] {
+/** The roles in which a visitor may approve or reject changes in the environment `name`. */
+export function approverRolesOf(
+  project: Project | undefined,
+  name: string,
+  { person = '', groups = [] }: Pick<Visitor, 'person' | 'groups'>,
+): readonly string[] {
   const environment = project?.environments.find((one) => one.name === name) ?? {};
   const { approvals = [] } = { approvals: undefined, ...environment };
   return approvals
     .map(({ role }) => role)
-    .filter((role) => roleFault({ person, role }, { approvals }, project?.people ?? []) === undefined);
+    .filter(
+      (role) => roleFault({ person, groups, role }, { approvals }, project?.people ?? []) === undefined,
+    );
 }
 
 /** Why this visitor can neither approve nor reject a change. */
@@ -85,13 +97,12 @@ export function answerRefusal(site: Site, visitor: Visitor, subject: ChangeSubje
   if (!isOpenForAnswers(subject))
     return conflict(
       `the change is ${change.stage.replace('-', ' ')}, so an answer has no effect`,
-      'to stop a change that has started, revoke it on the command line',
+      change.successor === undefined
+        ? 'to stop a change that has started, revoke it'
+        : 'answer the newer change instead',
     );
   const refusal = loginRefusal(site, visitor, change.environment, 'approval');
-  if (
-    refusal !== undefined ||
-    approverRolesOf(site.found()?.project, change.environment, visitor.person).length > 0
-  )
+  if (refusal !== undefined || approverRolesOf(site.found()?.project, change.environment, visitor).length > 0)
     return refusal;
   return forbidden(
     `you do not have the role ${either(approvals.roles.map(({ role }) => JSON.stringify(role)))}`,
@@ -103,9 +114,11 @@ export function answerRefusal(site: Site, visitor: Visitor, subject: ChangeSubje
 export function approveRefusal(
   site: Site,
   { person = '' }: Visitor,
-  { decision, approvals, fault }: ChangeSubject,
+  { change, decision, approvals, fault }: ChangeSubject,
   role: string,
 ): UiError | undefined {
+  const hint = (text: string): string =>
+    change.isRequested ? 'the requester must repeat countersign deploy' : text;
   const state = approvals.roles.find((one) => one.role === role);
   const project = site.found()?.project;
   const [checked = '', now = ''] = [decision.projectDigest?.sha256, project?.digest];
@@ -127,17 +140,19 @@ export function approveRefusal(
   if (fault !== undefined)
     return conflict(
       'the record of this check does not verify, so its findings, images and requester may be false',
-      'run the check again with check --server, or with a key that the Project trusts for records',
+      hint('run the check again with check --server, or with a key that the Project trusts for records'),
     );
   if (decision.verdict === 'error')
     return conflict(
       'the objects could not be evaluated, so they cannot be approved',
-      'fix the error, and check the change again',
+      hint('fix the error, and check the change again'),
     );
   if (project !== undefined && hasSameSettings(decision, project)) return undefined;
   return conflict(
     `the change was checked with another Project (sha256:${shortDigest(checked)}) than this server has (sha256:${shortDigest(now)})`,
-    'run the check again with the current Project, because its rules may find other things; if the check has the newer one, ask an administrator to reload the server',
+    hint(
+      'run the check again with the current Project, because its rules may find other things; if the check has the newer one, ask an administrator to reload the server',
+    ),
   );
 }
 
@@ -145,6 +160,33 @@ export const rejectRefusal = ({ person }: Visitor, { approvals }: ChangeSubject)
   approvals.rejections.some((one) => one.person === person)
     ? conflict('you have already rejected this change', 'the rejection counts until you revoke it')
     : undefined;
+
+/** Why this visitor cannot revoke a change. As on the command line, a login for approvals or for break-glass may. */
+export const setRevocationRefusal = (
+  site: Site,
+  visitor: Visitor,
+  { change: { environment, stage } }: ChangeSubject,
+): UiError | undefined =>
+  stage === 'revoked'
+    ? conflict('the change is already revoked', 'deploy another version')
+    : loginRefusal(site, visitor, environment, 'break-glass') &&
+      loginRefusal(site, visitor, environment, 'approval');
+
+export function breakGlassRefusal(site: Site, visitor: Visitor, environment: string): UiError | undefined {
+  const project = site.found()?.project;
+  const rule = project?.environments.find(({ name }) => name === environment)?.breakGlass;
+  if (rule === undefined)
+    return conflict('this environment does not allow break-glass', 'set "breakGlass" for it in the Project');
+  const isNamed = isSignerAmong(
+    { person: visitor.person ?? '', groups: visitor.groups ?? [] },
+    project?.people ?? [],
+    rule.from,
+  );
+  return (
+    loginRefusal(site, visitor, environment, 'break-glass') ??
+    (isNamed ? undefined : forbidden('the Project does not let you use break-glass here', ask(rule.from)))
+  );
+}
 
 export function waiverApprovalRefusal(
   site: Site,
@@ -155,7 +197,7 @@ export function waiverApprovalRefusal(
   if (state !== 'waiting')
     return conflict(`the waiver is ${state}`, 'ask for a new waiver on the page of the denied decision');
   const refusal = loginRefusal(site, visitor, environment, 'waiver');
-  if (refusal !== undefined || able.includes(visitor.person ?? '')) return refusal;
+  if (refusal !== undefined || (requester !== visitor.person && isNamedIn(able, visitor))) return refusal;
   const why =
     visitor.person === requester
       ? 'you requested this waiver, so another person must approve it'

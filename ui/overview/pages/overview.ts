@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `/ui`, the first page of the web UI: the problems that need attention, then environments, trend, exceptions, health and teams.
+// `/ui`, the first page of the web UI: the problems that need attention, then applications, health, exceptions, trend and teams.
+// A part that needs nobody takes one line.
 import {
   barsPart,
   dayText,
@@ -23,7 +24,7 @@ import { MARKS } from '../tables/cells.ts';
 import { exceptionsTable } from '../tables/exceptions.ts';
 import { ownersTable } from '../tables/organisation.ts';
 import { healthTable, trendTable } from '../tables/overview.ts';
-import { environmentsPart } from './environments.ts';
+import { applicationsPart } from './applications.ts';
 import { exceptionsText, noExceptionsPart } from './exceptions.ts';
 import { deniedText, healthText } from './organisation.ts';
 import { morePart, narrowedPart, sheetPart, viewsPart } from './parts.ts';
@@ -41,10 +42,10 @@ export async function overviewPage(site: Site, summaries: Overviews, visit: Visi
       lead: leadOf(overview),
       below: [attentionPart(overview), viewsPart('overview', request)],
     }),
-    environmentsPart(overview, request),
-    trendPart(overview, request),
-    exceptionsPart(overview, request),
+    applicationsPart(overview, request, visit.query),
     healthPart(overview, request),
+    exceptionsPart(overview, request),
+    trendPart(overview, request),
     teamsPart(teams, overview, request),
   ];
   return { kind: 'page', title: 'Overview', current: 'overview', main, isLive: true };
@@ -60,11 +61,10 @@ function leadOf({ attention: [first], hasDecisions }: Overview): Part {
     : 'Each recorded check and each admission appears here within seconds.';
 }
 
-/** The further items that need attention. Health problems are already among them, so only good health adds a line. */
-function attentionPart({ attention, health }: Overview): Part {
+/** The further items that need attention. */
+function attentionPart({ attention }: Overview): Part {
   const lines = attention.slice(1).map(linePart);
   const [shown, rest] = [lines.slice(0, MOST_ATTENTION), lines.slice(MOST_ATTENTION)];
-  if (health.state === 'good') shown.push(mark('allow', html`<a href="#health">${healthText(health)}.</a>`));
   const list = (items: readonly Html[]): Html =>
     html`<ul>${items.map((item) => html`<li>${item}</li>`)}</ul>`;
   return shown.length === 0
@@ -102,6 +102,8 @@ function trendPart({ trend, hasDecisions, incomplete }: Overview, request: Overv
 
 function exceptionsPart(overview: Overview, request: OverviewRequest): Html {
   const { exceptions } = overview;
+  if (exceptions.length === 0 && overview.incomplete.length === 0)
+    return html`<p class="ov-line">${mark('allow', 'No waiver, exemption or break-glass is open.')}</p>`;
   if (exceptions.length === 0)
     return section(
       'Exceptions',
@@ -125,7 +127,15 @@ function exceptionsPart(overview: Overview, request: OverviewRequest): Html {
 function healthPart({ health }: Overview, request: OverviewRequest): Html {
   const good = health.checks.filter(({ state }) => state === 'good').length;
   const sentence = `This covers the webhook, its ledger and its certificates. ${good} of ${plural(health.checks.length, 'part')} ${good === 1 ? 'is' : 'are'} known to work.${request.isAdministrator ? '' : ' Administrators see the details.'}`;
-  return html`<div id="health">${section(healthText(health), sentence, sheetPart(healthTable(health), csvAddress('health', request)))}</div>`;
+  const table = (checks: Overview['health']['checks']): Html =>
+    sheetPart(healthTable({ ...health, checks }), csvAddress('health', request));
+  const [well = [], others = []] = [true, false].map((isGood) =>
+    health.checks.filter(({ state }) => (state === 'good') === isGood),
+  );
+  const line = (text: string): Html => fold(html`<span>${mark('allow', text)}</span>`, table(well));
+  return others.length === 0 && good > 0
+    ? html`<div id="health" class="ov-line">${line(`${healthText(health)}.`)}</div>`
+    : html`<div id="health">${section(healthText(health), sentence, [table(others), good === 0 ? undefined : line(`${well.map(({ part }) => part).join(', ')}: good`)])}</div>`;
 }
 
 function teamsPart(teams: readonly OwnerRow[], overview: Overview, request: OverviewRequest): Part {

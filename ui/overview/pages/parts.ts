@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// HTML fragments that the three overview pages share: environments, projects and exceptions.
+// HTML fragments that the three overview pages share: applications, projects and exceptions.
 import {
   type Html,
   html,
@@ -23,7 +23,7 @@ export function viewsPart(
   { environment }: LinkOptions,
 ): Html {
   const views = [
-    ['overview', 'Environments'],
+    ['overview', 'Applications'],
     ['organisation', 'Projects'],
     ['exceptions', 'Exceptions'],
   ] as const;

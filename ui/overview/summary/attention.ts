@@ -182,7 +182,7 @@ function ofWaiting(
       {
         state: 'waiting',
         text,
-        href: (yours > 0 ? ADDRESSES.approval : ADDRESSES.change)(environment, change.set),
+        href: ADDRESSES.change(environment, change.set),
       },
     ];
   }

@@ -59,9 +59,9 @@ function rowsOf({
   ];
 }
 
-/** @throws {UiError} UI_REQUEST if the parameter `from` is malformed */
+/** @throws {UiError} UI_REQUEST if the parameter `objects` is malformed */
 export function contentSections(change: Change, detail: ChangeDetail, { query }: Visit): Part {
-  const [rows, from] = [rowsOf(detail), numberIn(query, 'from') ?? 0];
+  const [rows, from] = [rowsOf(detail), numberIn(query, 'objects') ?? 0];
   const hasNotes = rows.some(({ note }) => note !== undefined);
   const table = tableOf<ObjectRow>(
     'Objects',
@@ -77,7 +77,7 @@ export function contentSections(change: Change, detail: ChangeDetail, { query }:
   );
   const more =
     from + PAGE < rows.length
-      ? withQuery(ADDRESSES.change(change.environment, change.set), { from: from + PAGE })
+      ? withQuery(ADDRESSES.change(change.environment, change.set), { objects: from + PAGE })
       : undefined;
   const { set, omittedImages } = detail.decision;
   const deletes = isLarge(set) ? set.counts.deletes : detail.deletes.length;
@@ -89,7 +89,7 @@ export function contentSections(change: Change, detail: ChangeDetail, { query }:
   return [
     section(
       `${plural(change.objects, 'object')}${deletes === 0 ? '' : `, ${deletes} to be deleted`}`,
-      html`The digest of the set is <code>sha256:${shortDigest(change.set)}…</code>`,
+      html`The digest of the set is <code>sha256:${change.set}</code>`,
       [
         detail.objects === undefined ? unlisted : undefined,
         rows.length === 0 ? undefined : tablePart(table),
