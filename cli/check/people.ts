@@ -12,6 +12,8 @@ import {
   type StatementsInForce,
   tooLongWaivers,
 } from '../../engine/approvals/index.ts';
+import { namesByAddress } from '../../engine/config/logins.ts';
+import { mailboxOf } from '../../engine/config/people.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import type { Change } from '../../engine/evaluate/index.ts';
 import type { Decision, Evaluation } from '../../engine/index.ts';
@@ -70,7 +72,7 @@ export async function gatherCheckStatements(options: StatementOptions): Promise<
     );
   const needsRequester =
     environment.approvals !== undefined || (isRecorded && namesUsers(standing.breakGlass));
-  const change = needsRequester ? { asked: await changeOrigin(options, found) } : {};
+  const change = needsRequester ? { asked: await changeOrigin(options, found, environment) } : {};
   return {
     // `withoutRecord` drops break-glass statements, because without a record nobody would see their use.
     rules: { standing: isRecorded ? standing : withoutRecord(standing) },
@@ -87,16 +89,20 @@ export async function gatherCheckStatements(options: StatementOptions): Promise<
 async function changeOrigin(
   { args, io, key, tokens }: StatementOptions,
   found: LoadedProject,
+  environment: Environment,
 ): Promise<ChangeOrigin> {
   const requester = args.text('requester');
   const known = new Set(found.project.people?.map(({ name }) => name));
+  const isMemberName = (name: string): boolean =>
+    namesByAddress(found.project.login) && name.includes('@') && name === mailboxOf(name);
   for (const flag of ['requester', 'author'])
-    for (const name of args.list(flag).filter((one) => !known.has(one)))
+    for (const name of args.list(flag).filter((one) => !known.has(one) && !isMemberName(one)))
       io.err(
         `note: --${flag} ${oneLine(JSON.stringify(name))} is not one of the people in the Project, so nobody is excluded from approving\n`,
       );
   const keyId = (await key?.())?.signer.keyId;
   return identifyRequester(found, {
+    environment,
     authors: args.list('author'),
     tokens: tokens.oidc ?? [],
     ...(keyId === undefined ? {} : { keyId }),

@@ -1,16 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `countersign explain`: names the people of the Project who may let a denied change through.
-import { at, textsAt } from '../../base/json/fields.ts';
-import { isAmong, type Person } from '../../engine/config/people.ts';
-import type { Environment, Project } from '../../engine/config/project.ts';
 
-/** The names of the people that a list of people and groups covers, except those in `without`. */
-export const namesAmong = (
-  { people = [] }: Project,
-  from: readonly string[],
-  without: readonly string[] = [],
-): readonly string[] =>
-  people.filter((one) => isAmong(one, from) && !without.includes(one.name)).map(({ name }) => name);
+import { at, textsAt } from '../../base/json/fields.ts';
+import { membersOf } from '../../engine/approvals/signatories.ts';
+import type { Person } from '../../engine/config/people.ts';
+import type { Environment, Project } from '../../engine/config/project.ts';
 
 /** The people whose key or login the Project accepts for this use in this environment. */
 export function peopleWhoCanSign(
@@ -26,9 +20,10 @@ export function peopleWhoCanSign(
     );
   };
   const keys = (trust?.keys ?? []).filter(isFor).map((key) => at(key, 'name'));
-  const canSign = ({ keys: own = [], identities = [] }: Person): boolean =>
-    own.some((key) => keys.includes(key)) || (identities.length > 0 && isFor(login));
-  return people.filter(canSign).map(({ name }) => name);
+  const canSign = ({ keys: own = [], identities = [], email }: Person): boolean =>
+    own.some((key) => keys.includes(key)) || ((identities.length > 0 || email !== undefined) && isFor(login));
+  const groups = isFor(login) ? Object.keys(login?.groups?.map ?? {}) : [];
+  return [...people.filter(canSign).map(({ name }) => name), ...groups.map(membersOf)];
 }
 
 /** Names as a sentence has them: `alice, bob or carol`. */

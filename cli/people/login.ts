@@ -36,8 +36,13 @@ interface LoginContext {
  * @throws {AttestError} LOGIN_*
  */
 export async function logIn(bytes: Uint8Array, context: LoginContext): Promise<string> {
-  const { token, provider } = await requestToken(context, nonceOf(bytes));
   const file = issuerOf(context).jwks?.file;
+  if (file === undefined && context.found.project.webhookKeys === undefined)
+    throw new UsageError(
+      "nobody could verify this login, because the Project has neither a server nor the provider's keys",
+      'run countersign install, or give the issuer of the login jwks: {file: jwks.json}',
+    );
+  const { token, provider } = await requestToken(context, nonceOf(bytes));
   const added = file === undefined ? 0 : storeKeys(file, await fetchKeys(provider));
   if (added > 0)
     context.io.err(

@@ -42,7 +42,14 @@ export {
 } from './rejection.ts';
 export { type Review, reviewsOf } from './reviews.ts';
 export { revokedSets, setRevocationRefusal } from './revoked_sets.ts';
-export { type Signatory, type SignerConditions, signatoriesOf } from './signatories.ts';
+export {
+  areEnough,
+  membersOf,
+  namesAmong,
+  type Signatory,
+  type SignerConditions,
+  signatoriesOf,
+} from './signatories.ts';
 export {
   type AnySignedStatement,
   type FileProof,

@@ -54,13 +54,11 @@ export function reinstateRules({ reinstate, approvals = [] }: Environment): read
 
 /** The rules that these signers do not satisfy, each with the number of signatures that it still needs. Each person counts once. */
 export function missingSignatures(
-  signers: readonly (string | Signer)[],
+  signers: readonly Signer[],
   { environment, people }: OrderContext,
 ): ApprovalRule[] {
   const rules = reinstateRules(environment);
-  const eligible = underOneName(
-    signers.map((one) => (typeof one === 'string' ? { person: one } : one)),
-  ).flatMap((signer) =>
+  const eligible = underOneName(signers).flatMap((signer) =>
     rules
       .filter(({ from }) => isSignerAmong(signer, people, from))
       .map(({ role }) => ({ person: signer.person, role })),

@@ -20,7 +20,7 @@ export interface SignerConditions {
   readonly now: Date;
 }
 
-/** The people in `from`, in the order of the Project, each with the means of signing that are trusted in `environment` now. */
+/** The people in `from`, in the order of the Project, and then the provider's groups, each with the means of signing that are trusted now. */
 export function signatoriesOf(
   { people = [], login, issuers = [] }: Project,
   trust: Trust,
@@ -37,16 +37,44 @@ export function signatoriesOf(
     login !== undefined && covers(login)
       ? issuers.find(({ name }) => name === login.issuer)?.issuer
       : undefined;
-  return people
+  const listed = people
     .filter((person) => from === undefined || isAmong(person, from))
-    .map(({ name, keys: own = [], identities = [] }) => ({
+    .map(({ name, keys: own = [], identities = [], email }) => ({
       name,
       by: [
         ...(own.some((key) => keys.includes(key)) ? (['key'] as const) : []),
-        ...(identities.some((one) => one.issuer === issuer) ? (['login'] as const) : []),
+        ...(identities.some((one) => one.issuer === issuer) || (issuer && email) ? (['login'] as const) : []),
       ],
     }));
+  const members = groupsAmong(login, from).map(
+    (name): Signatory => ({ name, by: issuer === undefined ? [] : ['login'] }),
+  );
+  return [...listed, ...members];
 }
+
+const MEMBERS = 'members of ';
+
+/** The name that stands for all members of one of the provider's groups in a list of people. */
+export const membersOf = (group: string): string => MEMBERS + group;
+
+const groupsAmong = (login: Project['login'], from: readonly string[] | undefined): readonly string[] =>
+  Object.entries(login?.groups?.map ?? {})
+    .filter(([, groups]) => from === undefined || groups.some((group) => from.includes(group)))
+    .map(([group]) => membersOf(group));
+
+/** The names of the people and of the provider's groups that `from` covers, except those in `without`. */
+export const namesAmong = (
+  { people = [], login }: Project,
+  from: readonly string[],
+  without: readonly string[] = [],
+): readonly string[] => [
+  ...people.filter((one) => isAmong(one, from) && !without.includes(one.name)).map(({ name }) => name),
+  ...groupsAmong(login, from),
+];
+
+/** Whether a list of names can supply this many people. A group of the provider can supply any number. */
+export const areEnough = (names: readonly string[], count: number): boolean =>
+  names.length >= count || names.some((name) => name.startsWith(MEMBERS));
 
 const isValid = ({ notBefore, notAfter, revokedAt }: TrustedKey, time: number): boolean =>
   (notBefore === undefined || time >= Date.parse(notBefore)) &&

@@ -24,6 +24,17 @@ export const isSignerAmong = (
 export const isSameSigner = (a: Signer, b: Signer): boolean =>
   a.person === b.person || (a.account !== undefined && a.account === b.account);
 
-/** Keeps the signatures of each account under only one name, so that a change of address makes no second person. */
-export const underOneName = <T extends Signer>(all: readonly T[]): readonly T[] =>
-  all.filter((one) => !all.some((other) => other.person < one.person && isSameSigner(one, other)));
+/** Keeps the signatures of each human under only one name, so that a change of address makes no second person. */
+export function underOneName<T extends Signer>(all: readonly T[]): readonly T[] {
+  const logins = [
+    ...new Map(all.flatMap((one) => (one.account ? [[`${one.person}\n${one.account}`, one]] : []))).values(),
+  ];
+  const isSecondName = (one: Signer): boolean => {
+    // A set visits what is added during its loop, so this follows chains of shared names and accounts.
+    const linked = new Set([one]);
+    for (const known of linked) for (const other of logins) if (isSameSigner(known, other)) linked.add(other);
+    return [...linked].some(({ person }) => person < one.person);
+  };
+  const second = new Set(logins.filter(isSecondName).map(({ person }) => person));
+  return all.filter(({ person }) => !second.has(person));
+}

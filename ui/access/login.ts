@@ -2,6 +2,7 @@
 // Logs a person in to the web UI by OpenID Connect. The server stores nothing between the redirect and the callback, so strangers cannot
 // fill its memory and any replica can finish a login.
 import { textAt } from '../../base/json/fields.ts';
+import { loginFacts, loginScopes } from '../../engine/config/logins.ts';
 import { type Sources, textIn, UiError } from '../site/index.ts';
 import type { Cookie } from './cookies.ts';
 import type { Exchange } from './exchange.ts';
@@ -38,7 +39,7 @@ export function openLogin(
   const flowOf = (state: string): CodeFlow => ({
     state,
     nonce: `login.${sealer.derive('nonce', state)}`,
-    scopes: rule()?.scopes ?? [],
+    scopes: [...loginScopes(found()?.project ?? {}), ...(rule()?.scopes ?? [])],
   });
   return {
     begin: (exchange) => {
@@ -59,8 +60,14 @@ export function openLogin(
           'this login has expired, or began in another browser',
           'log in again; if this repeats, allow cookies, or have the operator give all replicas the same --ui-secret-file',
         );
-      const { issuer, subject, claims } = (await provider.finish(flowOf(state), query)).token;
-      return { identity: { issuer, subject, claims: clusterClaims(rule(), claims) }, next };
+      const { token } = await provider.finish(flowOf(state), query);
+      return {
+        identity: {
+          ...loginFacts(found()?.project ?? {}, token),
+          claims: clusterClaims(rule(), token.claims),
+        },
+        next,
+      };
     },
   };
 }

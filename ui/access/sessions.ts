@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sessions of the web UI. A session is an encrypted cookie that says who logged in; it holds no roles and no token.
 import type { IncomingMessage } from 'node:http';
-import { at, type Fields, isRecord, textAt } from '../../base/json/fields.ts';
+import { at, type Fields, isRecord, textAt, textsAt } from '../../base/json/fields.ts';
+import type { LoginFacts } from '../../engine/config/logins.ts';
 import type { Cookie } from './cookies.ts';
 import type { Exchange } from './exchange.ts';
 import { randomText, type Sealer } from './seal.ts';
 
 /** A person as the provider names them. */
-export interface LoginIdentity {
-  readonly issuer: string;
-  readonly subject: string;
+export interface LoginIdentity extends LoginFacts {
   /** The claims that `ui.clusterUser` named at the time of the login. */
   readonly claims: Fields;
 }
@@ -44,12 +43,13 @@ export function openSessions(cookie: Cookie, sealer: Sealer, now: () => Date): S
   /** The identity as the cookie stores it. Oversized claims stay in `largeClaims` instead, which drops its oldest entry when full. */
   const fitted = (identity: LoginIdentity): object => {
     if (Buffer.byteLength(JSON.stringify(identity)) <= MAX_COOKIE_JSON_BYTES) return identity;
-    const { issuer, subject, claims } = identity;
+    const { claims, ...facts } = identity;
+    const { subject } = facts;
     largeClaims.delete(subject);
     largeClaims.set(subject, claims);
     const [oldest = ''] = largeClaims.keys();
     if (largeClaims.size > MAX_LARGE_CLAIMS) largeClaims.delete(oldest);
-    return { issuer, subject };
+    return facts;
   };
   const identityIn = (value: unknown): LoginIdentity | undefined => {
     const [issuer, subject, claims] = [
@@ -58,7 +58,14 @@ export function openSessions(cookie: Cookie, sealer: Sealer, now: () => Date): S
       at(value, 'claims'),
     ];
     if (issuer === undefined || subject === undefined) return undefined;
-    return { issuer, subject, claims: isRecord(claims) ? claims : (largeClaims.get(subject) ?? {}) };
+    const [email, groups] = [textAt(value, 'email'), textsAt(value, 'groups')];
+    return {
+      issuer,
+      subject,
+      ...(email && { email }),
+      ...(groups.length > 0 && { groups }),
+      claims: isRecord(claims) ? claims : (largeClaims.get(subject) ?? {}),
+    };
   };
 
   return {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Signs a statement, such as an approval, by a login in the browser. The provider issues an id token whose nonce is the digest of the
 // statement, and that token is the signature. `--login` does the same on the command line.
+import { AttestError } from '../../attest/error.ts';
 import { loginEvidence, nonceOf } from '../../attest/login/index.ts';
+import { loginScopes } from '../../engine/config/logins.ts';
 import { EngineError } from '../../engine/index.ts';
 import { storedKeyring, storeKeys } from '../../project/people/login.ts';
 import { loginIssuer, provedFile } from '../../project/people/standing.ts';
@@ -39,7 +41,7 @@ export const isSigning = (query: URLSearchParams): boolean =>
   query.get('state')?.startsWith(STATE_PREFIX) === true;
 
 export function openLoginSigning(
-  { found, host, log }: Pick<Sources, 'found' | 'host' | 'log'>,
+  { found, host, log, server }: Pick<Sources, 'found' | 'host' | 'log' | 'server'>,
   provider: OidcClient,
 ): LoginSigning {
   const pending = new Map<string, PendingSignature>();
@@ -58,7 +60,11 @@ export function openLoginSigning(
           'the one-time address only views: log out, and log in with your own account',
         );
       const [state, { subject }] = [STATE_PREFIX + randomText(), session.identity];
-      const address = await provider.begin({ state, nonce: nonceOf(reply.statement) });
+      const address = await provider.begin({
+        state,
+        nonce: nonceOf(reply.statement),
+        scopes: loginScopes(found()?.project ?? {}),
+      });
       makeRoom(subject);
       pending.set(state, { session: session.id, subject, reply, endsMs: host.now().getTime() + SIGN_MS });
       return address;
@@ -78,9 +84,9 @@ export function openLoginSigning(
           'the provider logged in another person than this session belongs to',
           'nothing was signed: choose your own account at the provider, or log out here first',
         );
-      const file = loginEvidence(reply.statement, text);
       const [current, now] = [found(), host.now()];
       if (current === undefined) throw unverifiable('the Project trusts no login');
+      const file = await vouched(loginEvidence(reply.statement, text), current, server);
       const isKeyNew = await storeNewKey(issued, current, now);
       if (isKeyNew) log({ level: 'warn', event: 'statements', message: newKeyMessage(token.keyId) });
       await checkOffline(file, current, now);
@@ -99,6 +105,16 @@ const unknown = (): UiError =>
 const newKeyMessage = (keyId: string): string =>
   `the provider's new key ${JSON.stringify(keyId)} was added to the jwks file of the Project: commit that file, because other copies of the Project cannot verify its signatures yet`;
 
+/** Has the server vouch for the provider's key, unless the Project has a file of keys. */
+async function vouched(file: string, { project }: LoadedProject, server: Sources['server']): Promise<string> {
+  if (server === undefined || loginIssuer(project)?.jwks !== undefined) return file;
+  try {
+    return await server.vouchForLogin(file);
+  } catch (error) {
+    throw error instanceof AttestError ? unverifiable(error.message) : error;
+  }
+}
+
 /** Adds the provider's signing key to the Project's jwks file if it is missing, for offline verifiers. Returns whether it was added. */
 async function storeNewKey(
   { token, jwks }: VerifiedLoginToken,
@@ -106,7 +122,8 @@ async function storeNewKey(
   now: Date,
 ): Promise<boolean> {
   const issuer = loginIssuer(project);
-  if (issuer === undefined || (await storedKeyring(issuer.jwks.file).keyOf(token.keyId, now))) return false;
+  if (issuer?.jwks === undefined || (await storedKeyring(issuer.jwks.file).keyOf(token.keyId, now)))
+    return false;
   const refusal = (why: string): UiError =>
     unverifiable(
       `the provider signs with the new key ${JSON.stringify(token.keyId)}, which this server cannot store: ${why}`,
@@ -123,7 +140,7 @@ async function storeNewKey(
 
 /**
  * Refuses a signature that `check` would not accept, because its signer would believe that it counts. `provedFile` verifies the login with
- * the Project's stored keys. `isOwn` is false because the file is not from the Project's folder.
+ * the stored or vouched key. `isOwn` is false because the file is not from the Project's folder.
  */
 async function checkOffline(file: string, { project }: LoadedProject, now: Date): Promise<void> {
   const { proof } = await provedFile(

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who asks for a change, by the token of their job: whoever is known there must not pass for a stranger, and approve what they ask for.
 import { expect, it } from '@jest/globals';
-import type { Forge } from '../../../engine/config/people.ts';
+import type { Forge, LoginRule, Person } from '../../../engine/config/people.ts';
+import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { identifyRequester } from '../../../project/people/standing.ts';
 import { projectOf } from '../../engine/evaluator.ts';
 
@@ -45,3 +46,111 @@ it.each([
     );
   },
 );
+
+const [GITLAB, LOGIN] = ['https://gitlab.com', 'https://login.shop.example'];
+const gitlabJob = (claims: JsonObject = {}, user = 'dev'): JsonObject => ({
+  ...{ issuer: GITLAB, provider: 'gitlab', subject: 'job', claims },
+  norm: { userId: '7', user },
+});
+const githubJob = { issuer: ACTIONS, provider: 'github', subject: 'job', norm: { userId: '7' } };
+const at = (issuer: string, subject: string): Person => ({
+  name: 'bob',
+  groups: ['approvers'],
+  identities: [{ issuer, subject }],
+});
+const byAddress: Person = { name: 'bob', groups: ['approvers'], email: 'Bob@shop.example' };
+const withAddress = (email: string): JsonObject => gitlabJob({ user_email: email });
+const SRE = { map: { sre: ['approvers'] } };
+
+it.each<[string, JsonObject, readonly Person[], LoginRule['groups'], string, string]>([
+  ['a listed account at GitLab', gitlabJob(), [at(GITLAB, '7')], undefined, 'bob', 'verified'],
+  ['a listed account at GitHub', githubJob, [at(GITHUB, '7')], undefined, 'bob', 'verified'],
+  ['a listed address', withAddress('BOB@shop.example'), [byAddress], undefined, 'bob', 'verified'],
+  [
+    'another account than the approvers have',
+    gitlabJob(),
+    [at(GITLAB, '8')],
+    undefined,
+    `${GITLAB} 7`,
+    'verified',
+  ],
+  ['another account at GitHub', githubJob, [at(GITHUB, '8')], undefined, `${ACTIONS} 7`, 'verified'],
+  ['another address', withAddress('dev@shop.example'), [byAddress], undefined, `${GITLAB} 7`, 'verified'],
+  [
+    'a possible member of a group',
+    withAddress('Dev+ci@shop.example'),
+    [],
+    SRE,
+    'dev@shop.example',
+    'verified',
+  ],
+  ['an approver has no account there', gitlabJob(), [at(GITHUB, '7')], undefined, `${GITLAB} 7`, 'asserted'],
+  ['the token has no address', gitlabJob(), [byAddress], undefined, `${GITLAB} 7`, 'asserted'],
+  [
+    "a spelling of an approver's address",
+    withAddress('bob+ci@shop.example'),
+    [byAddress],
+    undefined,
+    `${GITLAB} 7`,
+    'asserted',
+  ],
+  ['members of a group, and no address', githubJob, [], SRE, `${ACTIONS} 7`, 'asserted'],
+  [
+    'members who are named by subject',
+    withAddress('dev@shop.example'),
+    [],
+    { ...SRE, names: 'subject' },
+    `${GITLAB} 7`,
+    'asserted',
+  ],
+  [
+    'a possible member without address',
+    withAddress('dev@shop.example'),
+    [{ ...at(LOGIN, '1'), groups: [] }],
+    SRE,
+    'dev@shop.example',
+    'asserted',
+  ],
+  [
+    'a bot, which an approver may own',
+    gitlabJob({}, 'project_1_bot_ab'),
+    [at(GITLAB, '8')],
+    undefined,
+    `${GITLAB} 7`,
+    'asserted',
+  ],
+  [
+    'an address from an issuer that is not the login',
+    { issuer: GITLAB, subject: 's', claims: { email: 'bob@shop.example', email_verified: true } },
+    [byAddress],
+    undefined,
+    `${GITLAB} s`,
+    'asserted',
+  ],
+])(
+  'a requester is proved only if no approver can hide behind the token: %s',
+  (_, token, people, groups, id, trust) => {
+    const project = projectOf({
+      people,
+      environments: [
+        {
+          name: 'production',
+          tier: 'production',
+          approvals: [{ role: 'approver', count: 1, from: ['approvers'] }],
+        },
+      ],
+      issuers: [{ name: 'work', issuer: LOGIN, audience: 'countersign', kind: 'generic' }],
+      login: { issuer: 'work', uses: ['approval'], environments: ['*'], ...(groups && { groups }) },
+    });
+    const origin = identifyRequester({ project, directory: '.' }, { tokens: [token], authors: [] });
+    expect(origin).toEqual({ requester: { id, how: 'oidc', trust }, authors: [] });
+  },
+);
+
+it('the person who signed a request with an SSH key is its requester', () => {
+  const found = { project: projectOf({}), directory: '.' };
+  expect(identifyRequester(found, { tokens: [], authors: [], person: { name: 'bob' } })).toEqual({
+    requester: { id: 'bob', how: 'key', trust: 'verified' },
+    authors: [],
+  });
+});

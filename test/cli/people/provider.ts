@@ -20,6 +20,8 @@ interface Faults {
   /** It says that it is another issuer. */
   isOther?: boolean;
   claims?: Record<string, unknown>;
+  /** The scopes that it expects. Default: `openid`. */
+  scope?: string;
   /** The client has this secret. */
   secret?: string;
   /** The only redirect URI that it accepts. */
@@ -69,7 +71,9 @@ export async function startProvider(now: () => Date): Promise<LocalProvider> {
         ? /^http:\/\/127\.0\.0\.1:\d+\/callback$/.test(redirect)
         : redirect === faults.redirect;
     const isWell =
-      get('client_id') === CLIENT && get('response_type') === 'code' && get('scope') === 'openid';
+      get('client_id') === CLIENT &&
+      get('response_type') === 'code' &&
+      get('scope') === (faults.scope ?? 'openid');
     if (
       !isLoopback ||
       !isWell ||

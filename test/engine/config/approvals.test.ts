@@ -2,9 +2,12 @@
 // How many people a rule wants is a whole number from 1 (go-tuf CVE-2026-23992: a threshold of 0 asked for nobody).
 import { resolve } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
+import { signatoriesOf } from '../../../engine/approvals/index.ts';
+import { credentialsDigest } from '../../../engine/config/binding.ts';
 import { type Project, readProject } from '../../../engine/config/project.ts';
 import { EngineError } from '../../../engine/error.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
+import { trustOf } from '../../../project/people/standing.ts';
 import { expectThrown } from '../../expect.ts';
 
 const reader = openYamlReader(resolve('engine/toolchain/built'));
@@ -51,5 +54,53 @@ describe('the approval settings of an environment', () => {
     "issuers: [{name: work, issuer: 'https://l.example', audience: c, kind: generic, jwks: {url: 'https://l.example/k'}}]\nlogin: {issuer: work, uses: [approval], environments: [production]}",
   ])('are refused: %s', (top) => {
     expectThrown(() => project('namespaces: [shop]', top), EngineError, 'PROJECT_SCHEMA');
+  });
+});
+
+describe('the groups of a provider', () => {
+  const withPeople = (people: string, names = 'email'): Project => {
+    const text = `apiVersion: countersign.dev/v1alpha1
+kind: Project
+issuers: [{name: work, issuer: 'https://l.example', audience: c, kind: generic}]
+login: {issuer: work, uses: [approval], environments: ['*'], groups: {map: {SRE Team: [approvers]}, names: ${names}}}
+people: [${people}]
+ui: {administrators: [approvers]}
+environments: [{name: production, tier: production, deployers: [approvers], approvals: [{role: approver, count: 3, from: [approvers]}]}]`;
+    return readProject({ name: 'countersign.yaml', bytes: Buffer.from(text) }, reader);
+  };
+
+  it('fill any quorum, and are listed among the people who can sign', () => {
+    const conditions = {
+      from: ['approvers'],
+      uses: ['approval'],
+      environment: 'production',
+      now: new Date(0),
+    } as const;
+    const stated = withPeople('{name: bob, groups: [approvers], email: bob@shop.example}');
+    expect(signatoriesOf(stated, trustOf(stated), conditions)).toEqual([
+      { name: 'bob', by: ['login'] },
+      { name: 'members of SRE Team', by: ['login'] },
+    ]);
+  });
+
+  it("make a record bind each approver's address", () => {
+    const digests = ['a', 'A', 'b'].map((local) =>
+      credentialsDigest(withPeople(`{name: bob, email: ${local}@shop.example}`), 'bob'),
+    );
+    expect(digests.map((digest) => digest === digests[0])).toEqual([true, true, false]);
+  });
+
+  it.each([
+    ['a person whom the login cannot recognise', '{name: bob}', 'email'],
+    ['an address alone where subjects name people', '{name: bob, email: b@shop.example}', 'subject'],
+    [
+      'two spellings of one address',
+      '{name: bob, email: b@shop.example}, {name: rob, email: B+2@shop.example}',
+      'email',
+    ],
+    ['an address outside ASCII', '{name: bob, email: b\u043Eb@shop.example}', 'email'],
+    ['a person with the name of a group', '{name: approvers, email: b@shop.example}', 'email'],
+  ])('are refused with %s', (_, people, names) => {
+    expectThrown(() => withPeople(people, names), EngineError, 'PROJECT_SCHEMA');
   });
 });

@@ -246,7 +246,14 @@ describe('a signature', () => {
       statedAt: () => new Date(),
       now: new Date(),
     });
-    expect(verdict).toEqual({ ok: true, issuer: ISSUER, subject: 'carol', payload: statement });
+    expect(verdict).toEqual({
+      ok: true,
+      issuer: ISSUER,
+      subject: 'carol',
+      payload: statement,
+      idToken,
+      token: expect.objectContaining({ subject: 'carol' }),
+    });
     expect((await client.get('/v1/decisions/1', { authorization: `Bearer ${idToken}` })).status).toBe(401);
   });
 
