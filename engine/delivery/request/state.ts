@@ -139,6 +139,9 @@ function progressOf(
 ): readonly RoleProgress[] {
   return (environment.approvals ?? []).map(({ role, count, from }) => {
     const approvedBy = counted.filter((one) => one.role === role).map(({ person }) => person);
+    const groups = Object.entries(project.login?.groups?.map ?? {}).flatMap(([name, own]) =>
+      own.some((group) => from.includes(group)) ? [`members of ${name}`] : [],
+    );
     const able = (project.people ?? []).filter(
       (person) => isAmong(person, from) && isFree(person, change, counted),
     );
@@ -146,7 +149,7 @@ function progressOf(
       role,
       count,
       approvedBy,
-      missing: approvedBy.length >= count ? [] : able.map(({ name }) => name),
+      missing: approvedBy.length >= count ? [] : [...able.map(({ name }) => name), ...groups],
     };
   });
 }
@@ -182,7 +185,7 @@ export function waitsFor(
 export function setsOfApplication(
   application: string,
   { sets, timeline }: Pick<RequestFacts, 'sets' | 'timeline'>,
-): { readonly current: ApprovedSet | undefined; readonly previous: ApprovedSet | undefined } {
+): Readonly<Record<'current' | 'previous' | 'undone', ApprovedSet | undefined>> {
   const startOf = ({ digest }: ApprovedSet): string => timeline.started.get(digest)?.time ?? '';
   const started = sets
     .filter(
@@ -199,5 +202,12 @@ export function setsOfApplication(
       one.objects.size > 0 &&
       (current === undefined || one.time < current.time),
   );
-  return { current, previous };
+  const undone = started.find(
+    ({ digest, time }) =>
+      current !== undefined &&
+      digest !== current.digest &&
+      time > current.time &&
+      (endOfSet(timeline, digest)?.by === current.digest || isInForce(timeline, digest)),
+  );
+  return { current, previous, undone };
 }

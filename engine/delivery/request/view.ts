@@ -86,6 +86,8 @@ export interface ApplicationView {
   readonly current?: SetContent;
   /** The set to which a rollback would return. */
   readonly previous?: SetContent;
+  /** The newer set, if a rollback has put the current one in its place. */
+  readonly undone?: SetContent;
 }
 
 /** The result of `POST /v1/rollbacks`, which resolves when every replica knows the rollback. */

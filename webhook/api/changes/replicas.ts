@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Makes every replica read a new request, statement or release within a moment, and says when all have. A single server only reads.
+// Makes every replica read a new request, statement or release within a moment, and says when all have.
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openReplicaTable } from '../../../attest/ledger/postgres/replicas.ts';
+import { openReplicaTable, type ReplicaTable } from '../../../attest/ledger/postgres/replicas.ts';
 import { oneAtATime, repeat, sharedRuns } from '../../../base/async.ts';
 
 export interface Replicas {
@@ -33,18 +33,7 @@ const PATIENCE_MS = 12_000;
 
 export function openReplicas({ url, read, isNeeded, failed }: ReplicasOptions): Replicas {
   const inTurn = oneAtATime();
-  if (url === undefined) {
-    const catchUp = sharedRuns(() => read());
-    const nothing = async (): Promise<void> => undefined;
-    return {
-      announce: nothing,
-      catchUp,
-      haveAllRead: () => catchUp().then(() => true),
-      alone: inTurn,
-      close: nothing,
-    };
-  }
-  const table = openReplicaTable(url, randomUUID());
+  const table = url === undefined ? singleServer() : openReplicaTable(url, randomUUID());
   let known = -1;
   const catchUp = sharedRuns(async () => {
     const { news } = await table.look();
@@ -59,7 +48,8 @@ export function openReplicas({ url, read, isNeeded, failed }: ReplicasOptions): 
       return ms;
     });
   // A replica that is busy reading must still count as living.
-  const stops = [every(LOOK_MS, catchUp), every(REPORT_MS, () => table.report(known))];
+  const stops =
+    url === undefined ? [] : [every(LOOK_MS, catchUp), every(REPORT_MS, () => table.report(known))];
   return {
     announce: table.announce,
     catchUp,
@@ -75,5 +65,17 @@ export function openReplicas({ url, read, isNeeded, failed }: ReplicasOptions): 
       for (const stop of stops) stop();
       return table.close();
     },
+  };
+}
+
+/** The table of a server without a database. */
+function singleServer(): ReplicaTable {
+  const state = { news: 0, known: 0 };
+  return {
+    announce: async () => void state.news++,
+    look: async () => ({ ...state }),
+    report: async (known) => void Object.assign(state, { known }),
+    alone: (work) => work(),
+    close: async () => undefined,
   };
 }

@@ -103,10 +103,10 @@ export function openRoutes(
       new WebhookError('CHANGE_UNKNOWN', why, { hint: 'countersign approve lists the changes that wait' });
     if (!/^[0-9a-f]{1,64}$/.test(name) || name.length < ID_DIGITS)
       throw unknown(`an id is at least ${ID_DIGITS} digits of the change's digest`);
-    const find = () =>
-      visible(request).flatMap(({ changes }) => changes.filter(({ set }) => set.startsWith(name)));
-    if (find().length === 0) await replicas.catchUp();
-    const [change, ...others] = find();
+    await replicas.catchUp();
+    const [change, ...others] = visible(request).flatMap(({ changes }) =>
+      changes.filter(({ set }) => set.startsWith(name)),
+    );
     if (change === undefined) throw unknown(`there is no change ${name}`);
     if (others.length === 0) return change;
     const all = [change, ...others].map(({ set, environment }) => `${set} in ${JSON.stringify(environment)}`);
@@ -199,10 +199,11 @@ export function openRoutes(
     },
     'GET /v1/applications/*': async (request): Promise<ApplicationView> => {
       await catchUp();
-      const { current, previous } = setsOfApplication(request.name, named(request));
+      const { current, previous, undone } = setsOfApplication(request.name, named(request));
       return {
         ...(current && { current: contentOf(current) }),
         ...(previous && { previous: contentOf(previous) }),
+        ...(undone && { undone: contentOf(undone) }),
       };
     },
     'POST /v1/rollbacks': async (request): Promise<RollbackView> => {
