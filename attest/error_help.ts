@@ -13,8 +13,8 @@ export interface ErrorHelp {
 /** The errors of signing, the ledger, tokens, trust, registries and forges. */
 export const ATTEST_HELP = {
   KEY_UNREADABLE: {
-    cause: 'A PEM key, or the file of registry credentials, cannot be read.',
-    fix: 'Check the path and permissions. `countersign init` creates a key; `docker login` rewrites credentials.',
+    cause: 'A key or the file of registry credentials cannot be read, or `ssh-keygen` cannot sign.',
+    fix: 'Check the path and permissions. `countersign init` creates a key; `ssh-add` loads an SSH key; `docker login` rewrites credentials.',
   },
   KEY_KIND: {
     cause: 'The key is of the wrong kind, such as public instead of private.',
@@ -22,11 +22,11 @@ export const ATTEST_HELP = {
   },
   KEY_MISMATCH: {
     cause: "`ledger.key` belongs to another ledger, or the Project does not accept a person's key.",
-    fix: "Restore ledger and key from one backup. List a person's key under `trust.keys` and `people`.",
+    fix: "Restore ledger and key from one backup. List a person's key under `people[].ssh`, or under `trust.keys` and `people`.",
   },
   KEY_PASSWORD: {
     cause: "The key's password is missing or wrong.",
-    fix: 'Set `COUNTERSIGN_PASSWORD`, or pass `--key-password-file FILE`, which takes precedence.',
+    fix: 'Set `COUNTERSIGN_PASSWORD`, or pass `--key-password-file FILE`, which takes precedence. Unlock an SSH key with `ssh-add`.',
   },
   IDENTITY_TOKEN: {
     cause: 'The id token for `--keyless` is missing, expired or unusable.',

@@ -33,6 +33,8 @@ const NOT_RUN: Readonly<Record<string, string>> = {
     'needs a ledger and a server; test/ui/overview/status.test.ts runs it with both',
   'docs/guides/cluster-audit.md: countersign audit': 'needs a cluster; test/cluster audits a real API server',
   'docs/reference/records.md: cosign verify-blob-attestation': 'needs cosign; test/cosign runs it',
+  'docs/reference/records.md: jq -r .payload approval.json':
+    'needs an approval by an SSH key; test/cli/people/ssh.test.ts runs these lines',
   'docs/reference/attestations.md: cosign verify-blob': 'needs cosign; test/cosign runs the same',
   'docs/guides/policy-bundles.md: countersign':
     'needs a registry; test/docs/bundles.test.ts runs it against one',
