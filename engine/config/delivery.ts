@@ -45,6 +45,8 @@ export interface DerivedWrites {
   readonly owner?: string;
   /** The only pointers that an update may change. With `paths`, the operator may neither create nor delete. */
   readonly paths?: readonly string[];
+  /** The field manager under which it writes a `caBundle`. Default: the name of the user or service account, or some of its words. */
+  readonly manager?: string;
   /** Default: all environments. */
   readonly environments?: readonly string[];
 }

@@ -29,8 +29,14 @@ function clusterKindsOf(group: string): readonly string[] {
  * ClusterRole. The listing keeps that namespace, but the API server removes it.
  */
 export function idInCluster(id: string): string {
-  const { group, kind, namespace, name } = splitObjectId(id);
-  return namespace !== '' && clusterKindsOf(group).includes(kind) ? [group, kind, '', name].join('/') : id;
+  const { group, kind, namespace } = splitObjectId(id);
+  return namespace !== '' && clusterKindsOf(group).includes(kind) ? withoutNamespace(id) : id;
+}
+
+/** The id that an object has in the cluster if its kind has no namespace. For a custom kind, scopes.ts finds out whether that is so. */
+export function withoutNamespace(id: string): string {
+  const { group, kind, name } = splitObjectId(id);
+  return [group, kind, '', name].join('/');
 }
 
 export const isNamespace = (id: string): boolean => id.startsWith('/Namespace//');

@@ -19,6 +19,7 @@
 // - namespace.ts allows `helm --create-namespace`. immutable.ts allows a deletion that changes an immutable field, with stored.ts.
 // - on_call/ lets the people on call scale, pause and debug without a record.
 // - situation.ts and verdict.ts have the input and the result of the check. outcome.ts has the form that the evaluator gets.
+// - scopes.ts gives objects the ids that they have in the cluster.
 // - reader.ts recognises the RoleBinding with which the webhook reads a protected namespace.
 // - findings.ts words the findings, ids.ts classifies objects, and enrolment.ts limits records to the listed clusters.
 export {};

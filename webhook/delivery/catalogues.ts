@@ -55,7 +55,8 @@ export function openCatalogues(toolchain: string): Catalogues {
     const isReady = ({ refusal, digest, objects }: ApprovedSet): boolean => {
       const prepared = cache.sets.get(digest);
       return (
-        refusal !== undefined || (prepared !== undefined && objects.keys().every((id) => prepared.has(id)))
+        refusal !== undefined ||
+        (prepared !== undefined && [...objects.keys()].every((id) => prepared.has(id)))
       );
     };
     // The catalogue is replaced before the preparation too, so that a revocation takes effect even if preparing is slow or fails.

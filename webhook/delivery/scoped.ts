@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Passes the approved sets on with the ids that their objects have in this cluster. These depend on the scopes of custom kinds, which the
 // server may learn after it has read a set.
+import { oneAtATime } from '../../base/async.ts';
 import type { CustomKind } from '../../engine/config/project.ts';
 import type { Approvals } from '../../engine/delivery/bundle/set.ts';
 import { setsInCluster } from '../../engine/delivery/scopes.ts';
@@ -24,10 +25,10 @@ export interface ScopedApprovals {
 export function openScopedApprovals({ kinds, onChange }: ScopedApprovalsOptions): ScopedApprovals {
   let latest: Approvals | undefined;
   let applied: string | undefined;
-  let queue: Promise<unknown> = Promise.resolve();
+  const inTurn = oneAtATime();
   let refreshing = 0;
-  const enqueue = (isForced: boolean): Promise<void> => {
-    const run = queue.then(async () => {
+  const enqueue = (isForced: boolean): Promise<void> =>
+    inTurn(async () => {
       const known = kinds();
       const state = JSON.stringify(known.filter(({ scope }) => scope === 'Cluster'));
       if (latest === undefined || (state === applied && !isForced)) return;
@@ -35,9 +36,6 @@ export function openScopedApprovals({ kinds, onChange }: ScopedApprovalsOptions)
       await onChange({ ...latest, sets: setsInCluster(latest.sets, known) });
       applied = state;
     });
-    queue = run.catch(() => undefined);
-    return run;
-  };
   return {
     use(approvals) {
       latest = approvals;

@@ -9,7 +9,7 @@ import type { PolicyInForce } from '../../evaluate/binding.ts';
 import { distinctImages, idOf, type JsonValue } from '../../manifest/index.ts';
 import { writeListing } from '../../record/listing.ts';
 import type { DecisionPredicate } from '../../record/predicate.ts';
-import { idInCluster } from '../ids.ts';
+import { contentInCluster } from '../scopes.ts';
 import { type BackingContext, backingOf, hasEndedKeys } from './backing.ts';
 import type { ChangeContent } from './files.ts';
 import { type InForce, inForceRefusal, withStaleAdvice } from './in_force.ts';
@@ -101,16 +101,6 @@ export function approvedSet(
     approvers: backing.approvers,
     ...(startRefusal && { startRefusal }),
     ...(revoked && { revoked }),
-  };
-}
-
-/** The objects and deletes by the ids that requests have. If a set then both applies and deletes an object, the object stays. */
-function contentInCluster({ objects, deletes }: ChangeContent): Pick<ApprovedSet, 'objects' | 'deletes'> {
-  if ([...objects.keys(), ...deletes].every((id) => idInCluster(id) === id)) return { objects, deletes };
-  const renamed = new Map([...objects].map(([id, object]) => [idInCluster(id), object]));
-  return {
-    objects: renamed,
-    deletes: new Set([...deletes].map(idInCluster).filter((id) => !renamed.has(id))),
   };
 }
 

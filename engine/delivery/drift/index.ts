@@ -4,6 +4,7 @@
 // webhook/delivery/cluster/ supplies the objects from watches.
 // - stored.ts packs an object that was read back, and available.ts says whether a workload runs. inspection.ts has the input of the rest.
 // - matching.ts compares a stored object with an approved version. tolerated.ts lists the differences that admission permits.
+//   ca_bundle.ts recognises the certificates that an operator injects.
 // - fingerprints.ts remembers what operators and people wrote, because a stored object does not say who wrote it.
 // - drift.ts decides whether one object is drift. derived.ts explains the objects that no set lists, such as pods.
 // - predicates.ts has the signed statements about drift.

@@ -4,10 +4,17 @@ import type { ApprovedObject, ApprovedSet } from '../bundle/set.ts';
 import { compareContent, type ExpectedObject } from '../compare/index.ts';
 import { splitObjectId } from '../ids.ts';
 import type { Situation } from '../situation.ts';
+import { isCaBundle } from './ca_bundle.ts';
 import { contentFingerprint, isPermitted } from './fingerprints.ts';
 import { type Inspection, isStored, type ReadResult } from './inspection.ts';
 import { cachedPaths, type StoredContent, unpack } from './stored.ts';
-import { declaredMutations, isWrittenByCluster, routineMutations } from './tolerated.ts';
+import {
+  declaredMutations,
+  isWrittenByCluster,
+  operatorsOf,
+  routineMutations,
+  statedMutations,
+} from './tolerated.ts';
 
 /** One approved version of an object, and a set that has it. */
 export interface ObjectVersion {
@@ -42,7 +49,11 @@ export function differingPaths(
   inspection: Inspection,
 ): readonly string[] {
   const { id, set, object, expected } = version;
-  const paths = compared(content, version, inspection, 'declared');
+  const declared = compared(content, version, inspection, 'declared');
+  // A `caBundle` decides whom the API server trusts, so the `paths` of an operator do not excuse it for other writers.
+  const hasPaths = operatorsOf(id, inspection).some((entry) => entry.paths !== undefined);
+  const caBundles = hasPaths ? compared(content, version, inspection, 'stated').filter(isCaBundle) : [];
+  const paths = caBundles.length === 0 ? declared : [...new Set([...declared, ...caBundles])];
   if (paths.length === 0) return paths;
   const { timeline } = inspection.situation;
   const isOperators =
@@ -59,7 +70,7 @@ function compared(
   content: StoredContent,
   { id, expected }: ObjectVersion,
   inspection: Inspection,
-  tolerance: 'declared' | 'routine',
+  tolerance: 'declared' | 'stated' | 'routine',
 ): readonly string[] {
   const { project, definitions } = inspection;
   const { group, kind } = splitObjectId(id);
@@ -68,6 +79,7 @@ function compared(
     const mutations = [
       ...routineMutations(id, given.value, inspection),
       ...(tolerance === 'declared' ? declaredMutations(id, inspection) : []),
+      ...(tolerance === 'stated' ? statedMutations(inspection) : []),
     ];
     return compareContent(expected, { given, mutations, definitions }).differences.map(({ path }) => path);
   });

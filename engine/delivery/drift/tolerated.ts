@@ -11,6 +11,7 @@ import { marksOf } from '../compare/index.ts';
 import { gatedFields } from '../gitops/index.ts';
 import { isHook, isJob, splitObjectId } from '../ids.ts';
 import { GONE } from '../timeline/events.ts';
+import { isCaBundle, isInjected } from './ca_bundle.ts';
 import { valueAtPointer } from './fingerprints.ts';
 import { type Inspection, patienceMs } from './inspection.ts';
 import { fieldWritesOf, type StoredContent, unpack } from './stored.ts';
@@ -42,11 +43,13 @@ export function routineMutations(id: string, object: Fields, inspection: Inspect
 
 /** The changes that the Project allows. An operator without `paths` is tolerated by fingerprint instead, but a Scale leaves none. */
 export const declaredMutations = (id: string, inspection: Inspection): readonly Mutations[] => [
-  ...[inspection.situation.environment, ...deliverersIn(inspection)].flatMap(
-    ({ mutations }) => mutations ?? [],
-  ),
+  ...statedMutations(inspection),
   ...operatorsOf(id, inspection).map(({ paths }) => ({ paths: paths ?? [REPLICAS] })),
 ];
+
+/** The `mutations` of the environment and of its deliverers. */
+export const statedMutations = (inspection: Inspection): readonly Mutations[] =>
+  [inspection.situation.environment, ...deliverersIn(inspection)].flatMap(({ mutations }) => mutations ?? []);
 
 const deliverersIn = ({ project, situation }: Inspection) =>
   (project.deliverers ?? []).filter((entry) => appliesIn(entry, situation.environment.name));
@@ -79,8 +82,8 @@ export function isWrittenByCluster(path: string, compared: ComparedObject, inspe
   // A write to the subresource `status` is not sent to the webhook, and may set annotations. Network plugins do so.
   if (first === 'metadata' && second === 'annotations')
     return isOpen && writesOf(key).some(({ subresource }) => subresource === 'status');
-  if (!path.endsWith('/caBundle')) return false;
-  if (operatorsOf(id, inspection).length > 0) return true;
+  if (!isCaBundle(path)) return false;
+  if (isInjected(path, unpack(content).value, operatorsOf(id, inspection))) return true;
   const [latest] = writesOf('caBundle');
   return latest !== undefined && latest.timeMs <= endOfHooks(compared, inspection);
 }

@@ -12,6 +12,7 @@ import {
   isHook,
   isNamespace,
   parseApproved,
+  withoutNamespace,
 } from '../ids.ts';
 import { ADOPTED, type Situation } from '../situation.ts';
 import { replaces, type SetOutline, wantedBy } from './succession.ts';
@@ -74,7 +75,7 @@ function isKept(object: ApprovedObject): boolean {
  * pipeline which delivers one application in parts removes no more than before
  */
 export function removalsOf(set: ObjectSet, inForce: readonly HeldSet[], isWhole: boolean): readonly string[] {
-  const next = outlineOf(set);
+  const next = outlineOf(set, inForce);
   if (next.objects.size === 0 || next.application === ADOPTED) return [];
   const isEarlier = (one: HeldSet): boolean =>
     isWhole && next.application !== undefined ? one.application === next.application : replaces(next, one);
@@ -107,13 +108,22 @@ const isSame = (one: SetOutline, other: SetOutline): boolean =>
   one.objects.size === other.objects.size &&
   [...one.objects].every(([id, { digest }]) => wantedBy(other, id) === digest);
 
-const outlineOf = ({ heading, entries }: ObjectSet): SetOutline => ({
-  // The digest stays empty, because adding deletes will change it. It must not match a set in force meanwhile.
-  digest: '',
-  ...(heading && { heading }),
-  ...(heading?.application !== undefined && { application: heading.application }),
-  objects: new Map(
-    entries.flatMap(({ id, digest }) => (digest === undefined ? [] : [[idInCluster(id), { digest }]])),
-  ),
-  deletes: new Set(entries.flatMap(({ id, digest }) => (digest === undefined ? [idInCluster(id)] : []))),
-});
+function outlineOf({ heading, entries }: ObjectSet, inForce: readonly HeldSet[]): SetOutline {
+  // If a set in force has an object without a namespace, its kind has none, whatever the new manifest states.
+  const idOf = (id: string): string => {
+    const bare = withoutNamespace(id);
+    return inForce.some(({ objects, deletes }) => objects.has(bare) || deletes.has(bare))
+      ? bare
+      : idInCluster(id);
+  };
+  return {
+    // The digest stays empty, because adding deletes will change it. It must not match a set in force meanwhile.
+    digest: '',
+    ...(heading && { heading }),
+    ...(heading?.application !== undefined && { application: heading.application }),
+    objects: new Map(
+      entries.flatMap(({ id, digest }) => (digest === undefined ? [] : [[idOf(id), { digest }]])),
+    ),
+    deletes: new Set(entries.flatMap(({ id, digest }) => (digest === undefined ? [idOf(id)] : []))),
+  };
+}

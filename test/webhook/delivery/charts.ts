@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The requests of ordinary charts that match no approved object: Helm's Namespace, the writes of hooks, and deletions for immutable fields.
+
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
+import type { CustomKind } from '../../../engine/config/project.ts';
 import type { StoredObjects } from '../../../engine/delivery/actor/derive/index.ts';
+import { setsInCluster } from '../../../engine/delivery/scopes.ts';
 import { removalsOf } from '../../../engine/delivery/timeline/removals.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { listSet } from '../../../engine/record/set.ts';
+import { openScopedApprovals } from '../../../webhook/delivery/scoped.ts';
 import { documentOf } from '../../engine/evaluator.ts';
 import { config, job, secret, web } from './things.ts';
 import { openWorld, rulesOf, type Thing } from './world.ts';
@@ -82,6 +87,53 @@ describe('a ClusterRole whose manifest states a namespace', () => {
     expect(removalsOf(listed, world.heldSets(), true)).toEqual([]);
     await world.publish([web()], { ...WEB, deletes: [stated] });
     expect(await send({ operation: 'DELETE', oldObject: role('get') })).toEqual(['approved']);
+  });
+});
+
+describe('a custom object without a namespace whose manifest states one', () => {
+  const pool = (metadata: JsonObject = {}): Thing => ({
+    ...{ apiVersion: 'shop.example/v1', kind: 'Pool', spec: { size: 1 } },
+    metadata: { name: 'a', ...metadata },
+  });
+  const KIND = { group: 'shop.example', kind: 'Pool', scope: 'Cluster' } as const;
+  const WEB = { application: 'web', version: 2 } as const;
+  const stated = pool({ namespace: 'shop' });
+
+  it('is admitted and kept under its id in the cluster, once the server knows its kind', async () => {
+    const world = await openWorld();
+    const set = await world.publish([stated], WEB);
+    const create = async () =>
+      rulesOf(await world.send(stated, { namespace: '', operation: 'CREATE', object: pool() }));
+    const kinds: CustomKind[] = [];
+    const scoped = openScopedApprovals({
+      kinds: () => kinds,
+      onChange: ({ sets: [first = set] }) => world.change(set, first),
+    });
+    await scoped.use({ sets: [set], orders: [] });
+    expect(await create()).toEqual(['candidates']);
+    kinds.push(KIND);
+    scoped.refresh();
+    while (!scoped.isCurrent()) await setImmediate();
+    expect(await create()).toEqual(['approved']);
+    const listed = listSet([documentOf(stated)], false, { heading: { application: 'web' } });
+    expect([world.heldSets().length, removalsOf(listed, world.heldSets(), true)]).toEqual([1, []]);
+  });
+
+  it('gets its scope from a definition in its set, unless the cluster has another', async () => {
+    const definition: Thing = {
+      ...{ apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition' },
+      metadata: { name: 'pools.shop.example' },
+      spec: { group: KIND.group, scope: 'Cluster', names: { kind: 'Pool', plural: 'pools' } },
+    };
+    const set = await (await openWorld()).publish([definition, stated], WEB);
+    const ids = (known: readonly CustomKind[]) =>
+      setsInCluster([set], known).flatMap(({ objects }) =>
+        [...objects.keys()].filter((id) => id.includes('/Pool/')),
+      );
+    expect([ids([]), ids([{ ...KIND, scope: 'Namespaced' }])]).toEqual([
+      ['shop.example/Pool//a'],
+      ['shop.example/Pool/shop/a'],
+    ]);
   });
 });
 

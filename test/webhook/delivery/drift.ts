@@ -242,6 +242,42 @@ describe('drift', () => {
     expect(await world.drift()).toEqual([odd, 'unapproved /Pod/shop/orphan', other]);
   });
 
+  it.each([
+    ['its user', {}, 'cainjector', false],
+    ['its user within its paths', { paths: ['/spec/hooks/*/caBundle'] }, 'cert-manager-cainjector', false],
+    ['its stated manager', { manager: 'pilot' }, 'pilot', false],
+    ['somebody else', {}, 'kubectl-edit', true],
+    ['somebody else within its paths', { paths: ['/spec/hooks'] }, 'kubectl-edit', true],
+    ['its user outside its paths', { paths: ['/spec/port'] }, 'cainjector', true],
+    ['its user without its owner', { owner: 'example.com/Issuer' }, 'cainjector', true],
+  ])(
+    'is evaluated in a caBundle of the kind of an operator, written by %s',
+    async (_by, entry, manager, isDrift) => {
+      const guard = (first: JsonObject, metadata: JsonObject = {}): Thing =>
+        thing(
+          'example.com/v1',
+          'Guard',
+          { name: 'a', ...metadata },
+          { hooks: [{ name: 'a', ...first }, { name: 'b' }] },
+        );
+      const user = 'system:serviceaccount:certificates:cert-manager-cainjector';
+      const world = await withSet([guard({})], {
+        project: { derived: [{ user, kinds: ['example.com/Guard'], ...entry }] },
+      });
+      const write = (by: string, name: string): JsonObject => ({
+        ...{ manager: by, time: world.time.toISOString() },
+        fieldsV1: { 'f:spec': { 'f:hooks': { [`k:{"name":"${name}"}`]: { 'f:caBundle': {} } } } },
+      });
+      // The operator's later write to another hook vouches for nothing.
+      await world.plant(
+        guard({ caBundle: 'AA==' }, { managedFields: [write(manager, 'a'), write('cainjector', 'b')] }),
+      );
+      expect(await world.drift()).toEqual(
+        isDrift ? ['changed example.com/Guard/shop/a /spec/hooks/0/caBundle'] : [],
+      );
+    },
+  );
+
   it('is not caused by a caBundle that is written while a hook runs, but by a later one', async () => {
     const service = (more: JsonObject, metadata: JsonObject = {}): Thing =>
       thing('example.com/v1', 'Guard', { name: 'a', ...metadata }, { port: 1, ...more });

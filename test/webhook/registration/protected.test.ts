@@ -105,6 +105,8 @@ describe('objects that are protected by name', () => {
       'platform',
       undefined,
     ]);
+    const pool = 'shop.example/Pool//a';
+    expect([...namedObjectsOf(namedBy('staging', pool), [staging, platform])]).toEqual([[pool, 'platform']]);
   });
 
   it('are spread over several webhooks, because a condition has a size limit', () => {

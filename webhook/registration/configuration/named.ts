@@ -18,11 +18,11 @@ export interface ApprovedName {
 }
 
 /** If several environments name one object, the one with the lowest rank gets it. */
-const rankOf = ({ clusterScoped, tier }: Environment): number =>
-  clusterScoped === true ? 0 : tier === 'production' ? 1 : 2;
+const rankOf = ({ tier }: Environment): number => (tier === 'production' ? 0 : 1);
 
 /**
- * The objects that are protected by name, each with its environment, ordered by id.
+ * The objects that are protected by name, each with its environment, ordered by id. A protected `clusterScoped` environment gets them all.
+ * Otherwise a set of staging could take an object away from its approvers by naming it.
  * @param wholeKinds the kinds whose objects all belong to the protected `clusterScoped` environment
  */
 export function namedObjectsOf(
@@ -36,9 +36,11 @@ export function namedObjectsOf(
     return object.namespace === '' && isProtectedByName(object) && !isWhole;
   });
   const named = new Map<string, string>();
-  for (const { name } of environments.filter(isProtected).sort((a, b) => rankOf(a) - rankOf(b)))
+  const guarded = environments.filter(isProtected).sort((a, b) => rankOf(a) - rankOf(b));
+  const owner = guarded.find(({ clusterScoped }) => clusterScoped === true);
+  for (const { name } of guarded)
     for (const { id, environment } of candidates)
-      if (environment === name && !named.has(id)) named.set(id, name);
+      if (environment === name && !named.has(id)) named.set(id, owner?.name ?? name);
   return new Map([...named].sort(([a], [b]) => bytewise(a, b)));
 }
 

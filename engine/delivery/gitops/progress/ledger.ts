@@ -3,8 +3,9 @@
 // for it.
 import { at, listAt, textAt, textsAt } from '../../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../../base/json/parse.ts';
+import { BUILT_IN_GROUPS } from '../../../manifest/custom/field_names.ts';
 import type { ListedObjects } from '../../../record/listing.ts';
-import { idInCluster, isNamespace } from '../../ids.ts';
+import { idInCluster, isNamespace, splitObjectId, withoutNamespace } from '../../ids.ts';
 import { APPLIED_TYPE, type AppliedPredicate } from '../../timeline/applied.ts';
 import { GONE } from '../../timeline/events.ts';
 import { readEvents } from '../../timeline/statements.ts';
@@ -25,9 +26,13 @@ export interface AwaitedSet {
 
 export const awaitedObjects = ({ objects, deletes = [] }: ListedObjects): AwaitedSet['objects'] =>
   new Map([
-    ...deletes.map((id) => [idInCluster(id), GONE] as const),
-    ...objects.map(({ id, digest }) => [idInCluster(id), digest.sha256] as const),
+    ...deletes.flatMap((id) => idsOf(id).map((one) => [one, GONE] as const)),
+    ...objects.flatMap(({ id, digest }) => idsOf(id).map((one) => [one, digest.sha256] as const)),
   ]);
+
+/** Only the cluster knows whether a custom kind has a namespace, so such an object is awaited under both ids. */
+const idsOf = (id: string): readonly string[] =>
+  BUILT_IN_GROUPS.has(splitObjectId(id).group) ? [idInCluster(id)] : [id, withoutNamespace(id)];
 
 type Cluster = AppliedPredicate['cluster'];
 
