@@ -26,7 +26,9 @@ import { environmentOf, refuseOtherCluster } from '../flags/project.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { hostOf, type Io } from '../io.ts';
 import { writeReports } from '../output/report.ts';
-import { DRIFT_TITLES, type DriftAudit, openDriftAudit } from './drift.ts';
+import { askedProject, refuseServerFlags } from '../server/asked.ts';
+import { SERVER_FLAGS } from '../server/flags.ts';
+import { DRIFT_TITLES, type DriftAudit, driftFlagOf, openDriftAudit } from './drift.ts';
 import { type AuditBatch, auditBatches } from './running.ts';
 
 export const audit: Command = {
@@ -39,7 +41,7 @@ export const audit: Command = {
     'Approvals do not count, because they cover one set of objects. To audit continuously, use serve --audit-every.',
     "In a protected environment, drift fails the audit. It is read from the webhook's ledger or web UI, and found by comparing with the record sources.",
     'With --learn it reads the ledger instead of a cluster, and prints a patch that adds deliverers and derived to the Project.',
-    'Exit code: 0 everything is allowed; 1 something is denied or has drifted; 3 there is nothing to evaluate; 5 the cluster cannot be read.',
+    'Exit code: 0 everything is allowed; 1 something is denied or has drifted; 3 there is nothing to evaluate; 5 the cluster cannot be read, or drift is unknown although a server should know it.',
   ].join('\n'),
   flags: {
     env: { value: 'NAME', help: 'environment of the Project whose namespaces are audited' },
@@ -94,18 +96,16 @@ export const audit: Command = {
     ...excluding('server', POSTGRES_FLAG),
     server: {
       value: 'URL',
-      help: 'ask the web UI of countersign serve (--ui-listen) at this address for drift',
+      help: 'ask the web UI of countersign serve (--ui-listen) at this address for drift (default: the server of the Project)',
     },
-    ...needing(['server'], {
-      'server-ca': { value: 'FILE', help: 'CA certificates (PEM) that prove the server' },
-      'id-token': {
-        value: 'ENV|FILE',
-        help: 'id token of the job: an environment variable by its name, or a file',
-      },
-    }),
+    'server-ca': { value: 'FILE', needs: ['server'], help: 'CA certificates (PEM) that prove the server' },
+    'id-token': SERVER_FLAGS['id-token'],
+    login: SERVER_FLAGS.login,
     learn: {
       excludes: [
-        ...'namespaces kubeconfig context cluster without all-roles policy format record server'.split(' '),
+        ...'namespaces kubeconfig context cluster without all-roles policy format record server id-token login'.split(
+          ' ',
+        ),
         ...Object.keys({ ...LAYOUT_FLAGS, ...FAIL_ON_FLAG }),
       ],
       help: 'propose deliverers and derived from the admissions in the ledger, as a patch of the Project',
@@ -128,6 +128,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const found = findProject(args.text('project'), reader);
   const environment = environmentOf(args, found?.project);
   refuseOtherCluster(args.text('cluster'), environment);
+  if (askedProject(args, found) === undefined)
+    refuseServerFlags(args, ['key', 'kubeconfig', 'context', ...(args.has('server') ? ['id-token'] : [])]);
   if (args.has('record') && environment === undefined)
     throw new UsageError('--record needs an environment', 'declare it in a Project and name it with --env');
   const key = args.has('record') ? (await import('../sign/key.ts')).keyOnce(keyRequest(args), io) : undefined;
@@ -141,7 +143,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     decisions.push(decision);
     if (exit > highest) highest = exit;
   }
-  const { decision: drifted, isWhole = true } = (await drift?.finish()) ?? {};
+  const { decision: drifted, isWhole = true, isExpected = false } = (await drift?.finish()) ?? {};
   if (drifted !== undefined) decisions.push(drifted);
   if (drifted !== undefined && format === 'text') {
     io.out('drift:\n');
@@ -152,6 +154,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     });
   }
   if (highest === 0 && (drifted !== undefined || (!isWhole && setting.failOn === 'warn'))) highest = 1;
+  if (highest === 0 && !isWhole && isExpected) highest = 5;
   if (decisions.length === 0)
     throw new EngineError('INPUT_EMPTY', 'the cluster has no objects to evaluate', {
       hint: 'check the namespaces of the environment, and the context of the kubeconfig',
@@ -169,9 +172,7 @@ async function driftAuditOf(
 ): Promise<DriftAudit | undefined> {
   if (found !== undefined && environment !== undefined && isProtected(environment))
     return openDriftAudit(args, io, found, environment);
-  const idle = (args.has('record') ? ['server'] : ['server', 'state', 'ledger']).find((flag) =>
-    args.has(flag),
-  );
+  const idle = driftFlagOf(args);
   if (idle !== undefined)
     throw new UsageError(
       `--${idle} has no effect: only an environment that requires a record has drift`,

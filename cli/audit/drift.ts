@@ -4,6 +4,7 @@
 import { hash } from 'node:crypto';
 import { plural } from '../../base/text.ts';
 import type { Environment } from '../../engine/config/project.ts';
+import { serverFor } from '../../engine/config/server.ts';
 import type { Drift } from '../../engine/delivery/drift/predicates.ts';
 import { driftText } from '../../engine/delivery/drift/words.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
@@ -29,8 +30,15 @@ const HOW = "name the webhook's ledger with --state DIR or --ledger URL, or its 
 
 /** The drift audit of one environment. Pass it all audited objects, and then call `finish`. */
 export interface DriftAudit extends Pick<DriftComparer, 'add'> {
-  /** `decision` is undefined if no drift was found. Unless `isWhole`, there may be more, and a warning has said why. */
-  finish(): Promise<{ readonly decision: Decision | undefined; readonly isWhole: boolean }>;
+  /**
+   * `decision` is undefined if no drift was found. Unless `isWhole`, there may be more, and a warning has said why.
+   * `isExpected` is false only for users of no drift detection: no flag, `server` or ledger shows a server that compares.
+   */
+  finish(): Promise<{
+    readonly decision: Decision | undefined;
+    readonly isWhole: boolean;
+    readonly isExpected: boolean;
+  }>;
 }
 
 /** Rejects with {EngineError} TOOLCHAIN_*. `finish` rejects if a ledger or server that a flag names cannot be read. */
@@ -45,7 +53,12 @@ export async function openDriftAudit(
   const isAudited = ({ id }: Pick<Drift, 'id'>): boolean =>
     namespaces.length === 0 || namespaces.includes(splitObjectId(id).namespace);
   const finish: DriftAudit['finish'] = async () => {
-    const { objects, count, unknown } = await statedDriftOf(args, io, found, environment.name);
+    const { objects, count, unknown, asOf, isUnused } = await statedDriftOf(
+      args,
+      io,
+      found,
+      environment.name,
+    );
     const { changed, compared } = comparer.result();
     const findings = [
       ...objects.filter(isAudited).map((one) => findingOf(one, driftText(one).slice(one.id.length + 1))),
@@ -64,13 +77,20 @@ export async function openDriftAudit(
         : undefined;
     const why = unknown ?? left;
     if (why === undefined && findings.length === 0)
-      io.err('note: no drift, according to the statements of the webhook\n');
+      hostOf(io).note(
+        `no drift${asOf === undefined ? '' : ` as of ${asOf}`}, according to the statements of the webhook`,
+      );
     if (why !== undefined) hostOf(io).warn(uncheckedText(why, compared));
     const decision = findings.length === 0 ? undefined : decisionOf(findings, environment.name, io.now());
-    return { decision, isWhole: why === undefined };
+    const isNamed = driftFlagOf(args) !== undefined || serverFor(found.project, environment) !== undefined;
+    return { decision, isWhole: why === undefined, isExpected: isNamed || isUnused !== true };
   };
   return { add: comparer.add, finish };
 }
+
+/** The flag that names a source of drift. With `--record`, a ledger is named for the records. */
+export const driftFlagOf = (args: Args): string | undefined =>
+  (args.has('record') ? ['server'] : ['server', 'state', 'ledger']).find((flag) => args.has(flag));
 
 const uncheckedText = (why: string, compared: number): string =>
   compared === 0

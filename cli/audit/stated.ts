@@ -9,10 +9,14 @@ import type { Args } from '../args.ts';
 import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import type { Io } from '../io.ts';
 import { ledgerFromFlags } from '../ledger/locate.ts';
+import { askedProject } from '../server/asked.ts';
 import { expectsLedger, localDrift } from '../status/local.ts';
 import { serverSummary } from '../status/server.ts';
 
-type StatedDrift = Pick<ClusterDrift, 'objects' | 'count' | 'unknown'>;
+interface StatedDrift extends Pick<ClusterDrift, 'objects' | 'count' | 'unknown' | 'asOf'> {
+  /** Set if nothing shows that a server has ever compared this environment: there is no ledger, or it has no comparison. */
+  readonly isUnused?: boolean;
+}
 
 const nothing = (unknown: string): StatedDrift => ({ objects: [], count: 0, unknown });
 
@@ -23,13 +27,18 @@ export async function statedDriftOf(
   found: LoadedProject,
   environment: string,
 ): Promise<StatedDrift> {
-  if (!args.has('server') && !expectsLedger(args, ledgerFromFlags(args, found)))
-    return nothing('there is no ledger with the statements of the webhook here');
+  const asked = askedProject(args, found);
+  const isRemote = args.has('server') || asked !== undefined;
+  if (!isRemote && !expectsLedger(args, ledgerFromFlags(args, found)))
+    return { ...nothing('there is no ledger with the statements of the webhook here'), isUnused: true };
   try {
-    const drift = args.has('server')
-      ? (await serverSummary(args, io)).environments.find(({ name }) => name === environment)?.drift
+    const drift = isRemote
+      ? (await serverSummary({ found: asked, args, io })).environments.find(
+          ({ name }) => name === environment,
+        )?.drift
       : await localDrift(args, io, environment);
-    return await ofThisCluster(drift, args, io);
+    const isUnused = (drift?.clusters ?? []).every(({ comparedAt }) => comparedAt === undefined);
+    return { ...(await ofThisCluster(drift, args, io)), isUnused };
   } catch (error) {
     if (['server', 'state', 'ledger'].some((flag) => args.has(flag))) throw error;
     return nothing(messageOf(error));

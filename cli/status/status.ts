@@ -3,16 +3,20 @@
 // text.ts prints the state now, and history.ts an earlier one; both use blocks.ts and drift.ts.
 
 import { jsonText } from '../../base/escape/json.ts';
-import { type Args, type Command, excluding, needing } from '../args.ts';
+import { type Args, type Command, excluding } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
+import { environmentOf } from '../flags/project.ts';
 import { flagChoice } from '../flags/values.ts';
 import { type Io, mayColour } from '../io.ts';
+import { findLedger } from '../ledger/locate.ts';
 import { paintFor } from '../output/text/paint.ts';
+import { askedProject, refuseServerFlags } from '../server/asked.ts';
+import { ASKING_FLAGS } from '../server/flags.ts';
 import { parseAtFlag } from '../verify/record.ts';
 import { historyText } from './history.ts';
 import { localHistory, localSummary } from './local.ts';
-import { serverHistory, serverSummary } from './server.ts';
+import { type ReportSource, serverHistory, serverSummary } from './server.ts';
 import { statusText } from './text.ts';
 
 export const status: Command = {
@@ -21,25 +25,23 @@ export const status: Command = {
     'Shows for each environment what runs, what waits and for whom, with drift, denials, exceptions and health.',
   positionals: '',
   details: [
-    'Reads the Project and its ledger, also while the server runs. Only a server knows the health of the webhook: name its web UI with --server.',
+    "Asks the Project's server, or the web UI that --server names. Without either it reads the ledger, which does not know the health of the webhook.",
     'With --at it shows what ran in each protected environment then, who approved it, and with which records.',
     'Exit code: 0 the overview is complete, whatever it shows; 5 it is incomplete, or the server gave none.',
   ].join('\n'),
   flags: {
     env: { value: 'NAME', help: 'only this environment (default all)' },
-    at: { value: 'TIME', help: 'show the state at this time in the past, such as 2026-11-24T12:00:00Z' },
+    at: {
+      value: 'TIME',
+      help: 'show the state at this time in the past: 2026-11-24T12:00:00Z, or 2026-11-24 for its start in UTC',
+    },
     format: {
       value: 'text|json',
       help: 'json is the response of /v1/reports/summary or /history (default text)',
     },
     server: { value: 'URL', help: 'ask the web UI of countersign serve (--ui-listen) at this address' },
-    ...needing(['server'], {
-      'server-ca': { value: 'FILE', help: 'CA certificates (PEM) that prove the server' },
-      'id-token': {
-        value: 'ENV|FILE',
-        help: 'id token of the job: an environment variable by its name, or a file',
-      },
-    }),
+    'server-ca': { value: 'FILE', needs: ['server'], help: 'CA certificates (PEM) that prove the server' },
+    ...ASKING_FLAGS,
     ...excluding('server', {
       ...LEDGER_FLAGS,
       trust: {
@@ -59,20 +61,41 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       'name an environment with --env NAME',
     );
   const format = flagChoice(args, 'format', ['text', 'json']) ?? 'text';
-  const at = parseAtFlag(args.text('at'));
-  if (at !== undefined) return showHistory(at, format, args, io);
-  const summary = await (args.has('server') ? serverSummary : localSummary)(args, io);
+  const at = parseTime(args.text('at'));
+  const found = args.has('server') ? undefined : askedProject(args, findLedger(args).found);
+  if (found === undefined) refuseServerFlags(args, args.has('server') ? ['id-token'] : []);
+  else if (args.has('trust'))
+    throw new UsageError(
+      '--trust has no effect: the server makes the overview',
+      'leave it out, or name a ledger with --state',
+    );
+  else if (args.has('env')) environmentOf(args, found.project);
+  const source = found === undefined && !args.has('server') ? undefined : { found, args, io };
+  if (at !== undefined) return showHistory(at, format, source, args, io);
+  const summary = await (source === undefined ? localSummary(args, io) : serverSummary(source));
   io.out(format === 'json' ? `${jsonText(summary, 2)}\n` : statusText(summary, paintFor(mayColour(io))));
   return summary.incomplete.length === 0 ? 0 : 5;
 }
 
-async function showHistory(at: Date, format: 'text' | 'json', args: Args, io: Io): Promise<ExitCode> {
+/** A plain date stands for its first moment in UTC, as in /v1/reports/history. */
+function parseTime(text: string | undefined): Date | undefined {
+  const day = new Date(`${text}T00:00:00Z`);
+  return text !== undefined && day.toJSON()?.slice(0, 10) === text ? day : parseAtFlag(text);
+}
+
+async function showHistory(
+  at: Date,
+  format: 'text' | 'json',
+  source: ReportSource | undefined,
+  args: Args,
+  io: Io,
+): Promise<ExitCode> {
   if (at > io.now())
     throw new UsageError(
       `--at ${at.toISOString()} is in the future`,
       `it is ${io.now().toISOString()} now; leave --at out for the present state`,
     );
-  const history = await (args.has('server') ? serverHistory : localHistory)(args, io, at);
+  const history = await (source === undefined ? localHistory(args, io, at) : serverHistory(source, at));
   io.out(format === 'json' ? `${jsonText(history, 2)}\n` : historyText(history, paintFor(mayColour(io))));
   return history.incomplete.length === 0 ? 0 : 5;
 }

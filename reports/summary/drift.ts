@@ -26,6 +26,8 @@ export interface ClusterDrift extends DriftState {
   readonly unknown?: string;
   /** When the server last compared everything. It has watched the objects since. */
   readonly comparedAt?: string;
+  /** The time of the server's latest statement. A server that has stopped since then reports no later drift. */
+  readonly asOf?: string;
   /** The number of objects that have drifted. `objects` has at most 500 of them. */
   readonly count: number;
   readonly objects: readonly Drift[];
@@ -81,6 +83,7 @@ export function clusterDriftOf(signed: ClusterTimeline, nowMs: number): ClusterD
     cluster,
     ...(unknown === undefined ? {} : { unknown }),
     ...(comparedAt === undefined ? {} : { comparedAt }),
+    asOf: signed.heardAt,
     count: open.length,
     objects: open.slice(0, MOST_OBJECTS),
     unreadable: timeline.compared?.comparison.unreadable ?? [],
@@ -92,7 +95,7 @@ export function clusterDriftOf(signed: ClusterTimeline, nowMs: number): ClusterD
     return { state: 'unknown', text: `Drift: unknown, because ${unknown}.`, ...facts };
   return {
     state: 'same',
-    text: `Drift: none. The server last compared everything at ${comparedAt}.`,
+    text: `Drift: none as of ${signed.heardAt}, when the server last signed a statement. It last compared everything at ${comparedAt}.`,
     ...facts,
   };
 }

@@ -101,6 +101,7 @@ const clusterDrift = object({
     text,
     unknown: optional(text),
     comparedAt: optional(time),
+    asOf: optional(time),
     count,
     objects: list(drifted),
   },

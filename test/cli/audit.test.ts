@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { generateKeyPair } from '../../attest/index.ts';
+import { generateKeyPair, openLedger } from '../../attest/index.ts';
 import { readDecision } from '../../engine/record/predicate.ts';
 import { unproved } from '../expect.ts';
 import { CA, TLS } from '../webhook/harness.ts';
@@ -143,6 +143,12 @@ describe('an audit', () => {
       await audit('--state', at('state')),
     ];
     expect(outcomes.map(({ exit }) => exit)).toEqual([1, 5, 2]);
+    // The ledger of a flag can be read, but no server has written to it.
+    await openLedger({ directory: at('silent'), now: () => new Date(0), create: true }).close();
+    expect(await guarded('--state', at('silent'))).toMatchObject({
+      exit: 5,
+      err: expect.stringContaining('warning: drift was not checked: '),
+    });
   });
 
   it('requires --cluster if the environment belongs to a cluster', async () => {

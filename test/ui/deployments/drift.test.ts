@@ -218,7 +218,7 @@ describe('the state at an earlier time', () => {
       ].join(' '),
     });
     expect((await status('--at', ago(3.8 * HOUR))).text).toMatch(
-      /state started, not complete yet .* drift none\. [^;]*$/,
+      /state started, not complete yet .* drift none as of [^;]*$/,
     );
   });
 
