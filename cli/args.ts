@@ -13,6 +13,8 @@ export interface Flag {
   readonly value?: string;
   /** The value of the flag when it stands alone: `--fix` means `--fix=write`. Any other value must follow a `=`. */
   readonly bare?: string;
+  /** The value of the flag if it is the last argument or another flag follows. Unlike with `bare`, a value may follow after a space. */
+  readonly alone?: string;
   readonly multiple?: true;
   /** One letter, such as `-o`. */
   readonly short?: string;
@@ -58,6 +60,8 @@ export interface Command {
   readonly flags: Flags;
   /** The flags that people use first. The help shows only these, and `--help all` the others too. */
   readonly first?: readonly string[];
+  /** Whether the arguments after `--` are a program to run, instead of paths. */
+  readonly takesCommand?: true;
   readonly run: (args: Args, io: Io) => Promise<ExitCode>;
 }
 
@@ -72,6 +76,8 @@ export interface CommandEntry<Task extends string = string> {
 /** A command's arguments, in any order on the command line. */
 export interface Args {
   readonly positionals: readonly string[];
+  /** The program and its arguments after `--`, for a command that takes one. */
+  readonly command?: readonly string[];
   text(name: string): string | undefined;
   list(name: string): readonly string[];
   has(name: string): boolean;
@@ -98,6 +104,8 @@ export function letterOf({ flags }: Pick<Command, 'flags'>, name: string): strin
  * @throws {UsageError}
  */
 export function parseCommand(command: Command, argv: readonly string[]): Args {
+  const end = command.takesCommand ? argv.indexOf('--') : -1;
+  if (end >= 0) return { ...parseCommand(command, argv.slice(0, end)), command: argv.slice(end + 1) };
   refuseSingleDash(command, argv);
   const { values, positionals } = parse(command, withBareValues(command, argv), optionsOf(command));
   const given = valuesByFlag(command, values);
@@ -162,7 +170,8 @@ function valuesByFlag(command: Command, values: object): ReadonlyMap<string, rea
 function withBareValues({ flags }: Command, argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
   return argv.map((argument, index) => {
-    const bare = end >= 0 && index > end ? undefined : ownFlag(flags, argument)?.bare;
+    const flag = end >= 0 && index > end ? undefined : ownFlag(flags, argument);
+    const bare = flag?.bare ?? ((argv[index + 1] ?? '-').startsWith('-') ? flag?.alone : undefined);
     return bare === undefined ? argument : `${argument}=${bare}`;
   });
 }

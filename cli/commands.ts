@@ -25,6 +25,16 @@ export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>
     summary: 'require approvals for changes to a namespace',
     load: async () => (await import('./protect/protect.ts')).protect,
   },
+  install: {
+    task: 'start',
+    summary: 'put the server and the Project into a cluster',
+    load: async () => (await import('./install/install.ts')).install,
+  },
+  deploy: {
+    task: 'start',
+    summary: 'ask for a change, and apply it once it is approved',
+    load: async () => (await import('./deploy/deploy.ts')).deploy,
+  },
   approve: {
     task: 'start',
     summary: 'approve a change, or list what waits for you',
@@ -34,11 +44,6 @@ export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>
     task: 'start',
     summary: 'show what runs, waits and needs attention',
     load: async () => (await import('./status/status.ts')).status,
-  },
-  install: {
-    task: 'start',
-    summary: 'put the server and the Project into a cluster',
-    load: async () => (await import('./install/install.ts')).install,
   },
   explain: {
     task: 'start',

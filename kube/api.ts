@@ -23,7 +23,10 @@ export interface ApiRequest {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** The path with its query, such as `/api/v1/namespaces/shop/pods?limit=1`. */
   readonly path: string;
+  /** Bytes are JSON already, and are sent as they are. */
   readonly body?: object;
+  /** Returns every status, with the body in `bytes`, instead of rejecting. */
+  readonly returnsRefusal?: true;
   /** Default: `application/json`. A PATCH requires its own type, such as `application/merge-patch+json`. */
   readonly contentType?: string;
   readonly accept?: string;
@@ -110,12 +113,16 @@ async function optionsFor(access: ClusterAccess, request: ApiRequest): Promise<R
 
 async function ask(access: ClusterAccess, request: ApiRequest): Promise<ApiResponse> {
   const { path, withinMs = WITHIN_MS } = request;
-  const text = request.body === undefined ? undefined : JSON.stringify(request.body);
+  const text =
+    request.body instanceof Uint8Array
+      ? Buffer.from(request.body).toString()
+      : request.body && JSON.stringify(request.body);
   const once = async (): ReturnType<typeof send> =>
     send(new URL(`${access.server}${path}`), await optionsFor(access, request), withinMs, text);
   const first = await once();
   const { status, body } = first.status === 401 && access.renew() ? await once() : first;
-  if (status === 404 || status === 409) return { status, value: undefined, bytes: body };
+  if (status === 404 || status === 409 || (request.returnsRefusal && status > 299))
+    return { status, value: undefined, bytes: body };
   if (status < 200 || status > 299) throw refusalOf(path, status, body, RIGHTS_HINT);
   try {
     return { status, value: parseJson(body.toString('utf8')), bytes: body };

@@ -26,6 +26,8 @@ export type KubeUser = User;
 
 /** A context of a kubeconfig. */
 export interface KubeconfigContext {
+  /** Absent for the service account of a pod. */
+  readonly name?: string;
   readonly cluster: KubeCluster;
   readonly user: KubeUser;
   /** The settings for credential plugins in the kubeconfig's entry for this cluster. */
@@ -69,7 +71,8 @@ export async function readContext({
   const cluster = config.getCurrentCluster();
   if (cluster === null) throw unusableKubeconfig('its current context names no cluster');
   const extension = files.map((file) => extensionIn(client, file, cluster.name)).find(Boolean);
-  return { cluster, user: config.getCurrentUser() ?? { name: 'nobody' }, extension };
+  const user = config.getCurrentUser() ?? { name: 'nobody' };
+  return { ...(files.length > 0 && { name: config.getCurrentContext() }), cluster, user, extension };
 }
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';

@@ -18,7 +18,7 @@ type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
 
 /** Asks for a change. `request` is a CheckRequest, and `unsent` has the types of the files that were found and are not sent. */
 export const requestChange = (
-  server: Server,
+  server: Pick<Server, 'call'>,
   environment: string,
   request: object,
   unsent: readonly string[] = [],
@@ -64,7 +64,9 @@ export function readApplication(
 ): Promise<ApplicationView> {
   const isApplication = (value: unknown): value is ApplicationView =>
     value !== undefined &&
-    [at(value, 'current'), at(value, 'previous')].every((one) => one === undefined || isContent(one));
+    [at(value, 'current'), at(value, 'previous'), at(value, 'undone')].every(
+      (one) => one === undefined || isContent(one),
+    );
   const path = pathOf(`applications/${encodeURIComponent(application)}`, { environment });
   return call(server, { path, resultName: 'objects' }, isApplication);
 }

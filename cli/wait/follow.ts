@@ -40,7 +40,7 @@ const TRIGGER_MS = 10_000;
 /** The states that are failures, in the order in which they decide the result. */
 const FAILURES = ['denied', 'failed', 'partial'] as const;
 /** Errors that are often temporary, for example while the server is being replaced. */
-const TRANSIENT_ERRORS = ['SERVER_UNAVAILABLE', 'CLUSTER_UNAVAILABLE', 'LEDGER_UNAVAILABLE'];
+export const TRANSIENT_ERRORS = ['SERVER_UNAVAILABLE', 'CLUSTER_UNAVAILABLE', 'LEDGER_UNAVAILABLE'];
 
 /**
  * Polls all sources until the wait ends, with progress on stderr; `lookOnce` returns undefined to go on. An error of the first poll

@@ -22,7 +22,7 @@ import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { ledgerFromFlags } from '../ledger/locate.ts';
 import { warningsIn } from '../server/connection.ts';
-import { namedServer } from '../server/named.ts';
+import type { ServerCalls } from '../server/server.ts';
 import type { FollowedChange } from './change.ts';
 import type { ProgressSource } from './follow.ts';
 
@@ -63,14 +63,28 @@ export async function ledgerSource(args: Args, filter: StatementFilter, io: Io):
 }
 
 /** Returns a source whose `look` asks the server's `/v1/applied` for the statements. @throws {UsageError} @throws {AttestError} TRUST_* */
-export function serverSource(args: Args, filter: StatementFilter, io: Io): ProgressSource {
-  const server = namedServer(args, io);
+export function serverSource(
+  server: ServerCalls,
+  args: Args,
+  filter: StatementFilter,
+  io: Io,
+): ProgressSource {
   const trust = statedTrust(args, filter.found);
   if (trust === undefined)
     throw new UsageError(
       'no key is trusted to sign statements of the server',
       'use --trust FILE with trust.json of the server, or add its keys and logs to trust in the Project',
     );
+  return statementsOf(server, trust, filter, io);
+}
+
+/** Does the same with a server that is open already. */
+export function statementsOf(
+  server: ServerCalls,
+  trust: Trust,
+  filter: StatementFilter,
+  io: Io,
+): ProgressSource {
   const { environment, listing, record, time } = filter.change;
   const request = {
     apiVersion: 'countersign.dev/v1alpha1',

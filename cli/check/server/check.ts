@@ -40,10 +40,10 @@ import type { Io } from '../../io.ts';
 import { withProgress } from '../../output/progress.ts';
 import { type ReportTarget, reserveReportSpace, writeReports } from '../../output/report.ts';
 import type { SkippedCounts } from '../../output/skipped.ts';
-import { namedServer } from '../../server/named.ts';
 import type { ChangeBundleOutput } from '../bundle.ts';
 import { noteVersion2 } from '../change.ts';
 import { serverExplanation } from '../explanation.ts';
+import { chosenServer } from './choice.ts';
 import { postCheck } from './request.ts';
 import { type VerifiedCheckResponse, verifyCheckResponse } from './response.ts';
 
@@ -82,9 +82,8 @@ async function checkWith(
   io: Io,
   { targets, failOn, exitOf, stated, bundle, installation, reader, renderer }: ServerCheckOptions & Tools,
 ): Promise<ExitCode> {
-  const environment = requiredEnvironment(args);
-  const server = namedServer(args, io);
   const found = findProject(args.text('project'), reader);
+  const { environment, open } = chosenServer(args, found, io);
   const trust = trustFor(args, found?.project, environment);
   const readOptions = {
     ...{ installation, reader, renderer, environment },
@@ -99,6 +98,7 @@ async function checkWith(
   // The server records its decision before it responds, so disk space for the reports is reserved before the request is sent.
   const room = reserveReportSpace(targets);
   const asking = withRecordFiles(args, io, set, async () => {
+    const server = await open();
     const since = io.now();
     const bytes = await withProgress(io, 'asking the server', () =>
       postCheck(server, environment, request, unsent).finally(server.close),
@@ -157,7 +157,7 @@ interface SetReadOptions {
 }
 
 /** The files and objects that are sent to the server. */
-interface ReadSet {
+export interface ReadSet {
   readonly inputs: ReadSources;
   /** The objects as they were read. */
   readonly documents: readonly Document[];
@@ -173,7 +173,7 @@ interface ReadSet {
 }
 
 /** Reads and renders here, so that findings point to files of the job. Also lists the objects that the server must have read. */
-async function readSet(
+export async function readSet(
   args: Args,
   io: Io,
   { installation, reader, renderer, project, environment, isExcluded }: SetReadOptions,
@@ -244,19 +244,6 @@ function filesToSend(
   return { sources, documents: isRendered || bare.size > 0 ? readDocuments(sources, reader) : documents };
 }
 
-/**
- * The one environment to decide for. It must be named, and a token is valid only once, so it cannot be `all`.
- * @throws {UsageError}
- */
-function requiredEnvironment(args: Args): string {
-  const name = args.text('env');
-  if (name !== undefined && name !== 'all') return name;
-  throw new UsageError(
-    name === undefined ? '--server needs an environment' : '--server decides for one environment',
-    'add --env NAME with an environment from the Project of the server',
-  );
-}
-
 const tokenSent = (token: string | undefined): { readonly token?: string } =>
   token === undefined ? {} : { token: hash('sha256', token, 'hex') };
 
@@ -293,7 +280,7 @@ function trustFor(args: Args, project: Project | undefined, environment: string)
 }
 
 /** The request: files as they were read or rendered, under the names that findings refer to. */
-function requestOf(
+export function requestOf(
   args: Args,
   { inputs: { sources }, namespace, deletes, set: { digest } }: ReadSet,
 ): object {

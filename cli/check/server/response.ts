@@ -140,7 +140,7 @@ function tokenFault({ evidence = [] }: DecisionPredicate, { token }: ExpectedRes
 }
 
 /** The printed decision must be the signed one. Messages of findings are in no record, so only TLS proves them. */
-function mismatchFault(decision: Decision, predicate: DecisionPredicate): string | undefined {
+export function mismatchFault(decision: Decision, predicate: DecisionPredicate): string | undefined {
   const basis = decision.basis ?? 'policy';
   const pairs = [
     [decision.id, predicate.id],

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Applies objects by server-side apply, and deletes those that a change removes. Dry runs come first, so that a refusal leaves nothing half done.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { oneLine } from '../../base/escape/log.ts';
+import { textAt } from '../../base/json/fields.ts';
+import { parseJsonBytes } from '../../base/json/parse.ts';
+import { quotesDenial } from '../../engine/delivery/gitops/progress/progress.ts';
+import { isDefinitionId, isNamespace, splitObjectId } from '../../engine/delivery/ids.ts';
+import { ClusterError } from '../../kube/error.ts';
+import { objectName } from '../people/sets/change_text.ts';
+import type { WriteResult } from './cluster.ts';
+import { ApplyError, type InCluster, type Objects } from './deployment.ts';
+import { inApplyOrder, isHookObject } from './objects.ts';
+
+/** The writes of a change. */
+export interface Writes {
+  readonly objects: Objects;
+  readonly deletes: readonly string[];
+}
+
+type Refusal = WriteResult & { readonly id: string };
+
+const AT_ONCE = 8;
+const IMMUTABLE = /immutable|may not change|updates to \w+ spec|cannot change roleRef/;
+const RECREATE =
+  'next: delete the object with kubectl, which the approved change permits, and run this command again';
+
+async function refusedDryRuns(
+  { objects, deletes }: Writes,
+  { cluster }: InCluster,
+): Promise<readonly Refusal[]> {
+  const ids = [...objects.keys(), ...deletes];
+  const refusals: Refusal[] = [];
+  for (let start = 0; start < ids.length; start += AT_ONCE) {
+    const tried = ids.slice(start, start + AT_ONCE).map(async (id) => {
+      const json = objects.get(id);
+      return {
+        id,
+        ...(await (json === undefined ? cluster.delete(id, true) : cluster.apply(id, json, true))),
+      };
+    });
+    refusals.push(...(await Promise.all(tried)).filter(({ isDone }) => !isDone));
+  }
+  return refusals;
+}
+
+/** Whether a refusal would remain after the objects before it are applied. A Pod, for example, needs its ServiceAccount. */
+function isLasting({ id, status, message }: Refusal, objects: Objects): boolean {
+  const { group, kind, namespace } = splitObjectId(id);
+  const defines = ([other, json]: readonly [string, Uint8Array]): boolean => {
+    const value = isDefinitionId(other) ? parseJsonBytes(json) : undefined;
+    return textAt(value, 'spec', 'group') === group && textAt(value, 'spec', 'names', 'kind') === kind;
+  };
+  // The definition in the change may add the kind, or the fields that the cluster refuses now.
+  const isDefinedHere = [...objects].some(defines);
+  if (status === 404) return message.startsWith('namespaces ') && !objects.has(`/Namespace//${namespace}`);
+  if (status === 401 || status === 403) return status === 401 || / cannot \w+ resource /.test(message);
+  return (
+    !isDefinedHere && (status === 0 || status === 422 || message.includes('failed to create typed patch'))
+  );
+}
+
+const lineOf = ({ id, message }: Refusal): string => `${objectName(id)}: ${message}`;
+
+/**
+ * Finds out, before people are asked, whether the cluster would refuse the writes whatever they approve. The webhook's denials are expected
+ * until then, and are returned.
+ * Rejects with {ClusterError} CLUSTER_REFUSED
+ */
+export async function refuseUnappliable(writes: Writes, run: InCluster): Promise<readonly Refusal[]> {
+  const { denied = [], others = [] } = Object.groupBy(await refusedDryRuns(writes, run), ({ message }) =>
+    quotesDenial(message) ? 'denied' : 'others',
+  );
+  for (const refusal of others.filter((one) => isLasting(one, writes.objects))) {
+    if (refusal.status !== 422 || !IMMUTABLE.test(refusal.message))
+      throw new ClusterError(
+        'CLUSTER_REFUSED',
+        `the change could not be applied, so nobody is asked: ${lineOf(refusal)}`,
+        {
+          hint: [401, 403].includes(refusal.status)
+            ? 'use a kubeconfig with this right, or let Flux or Argo CD apply the change with --gitops'
+            : 'correct the object or prepare the cluster, then run this command again',
+        },
+      );
+    // A hook is deleted before it runs again.
+    if (!isHookObject(writes.objects.get(refusal.id) ?? Buffer.from('{}')))
+      run.io.err(
+        `warning: ${oneLine(`${objectName(refusal.id)} changes an immutable field, so you must delete it after the approvals`)}\n`,
+      );
+  }
+  return denied;
+}
+
+/** Tries all writes of an approved change as dry runs. Rejects with {ApplyError} */
+export async function tryWrites(writes: Writes, run: InCluster): Promise<void> {
+  // A Namespace or a definition may be deleted only after its content.
+  const deletes = writes.deletes.filter((id) => !isNamespace(id) && !isDefinitionId(id));
+  const refusals = (await refusedDryRuns({ ...writes, deletes }, run)).filter(
+    (one) => quotesDenial(one.message) || isLasting(one, writes.objects),
+  );
+  if (refusals.length === 0) return;
+  const next = refusals.some(({ message }) => IMMUTABLE.test(message)) ? [RECREATE] : [];
+  throw new ApplyError('cluster', 'a dry run was refused, so nothing was applied', [
+    ...refusals.map(lineOf),
+    ...next,
+  ]);
+}
+
+const DEFINITION_TRIES = 60;
+const DEFINITION_PAUSE_MS = 250;
+
+/** Applies the objects in order, and then deletes in the opposite order. Rejects with {ApplyError} */
+export async function write({ objects, deletes }: Writes, { cluster, stopped }: InCluster): Promise<void> {
+  const hasDefinitions = [...objects.keys()].some(isDefinitionId);
+  for (const id of [...inApplyOrder(objects.keys()), ...inApplyOrder(deletes).toReversed()]) {
+    stopped.throwIfAborted();
+    const json = objects.get(id);
+    const send = (): Promise<WriteResult> =>
+      json === undefined ? cluster.delete(id) : cluster.apply(id, json);
+    let result = await send();
+    // The API server serves a new kind a moment after its definition is stored.
+    for (
+      let tries = 0;
+      hasDefinitions && [0, 404].includes(result.status) && !result.isDone && tries < DEFINITION_TRIES;
+      tries++
+    ) {
+      await sleep(DEFINITION_PAUSE_MS);
+      result = await send();
+    }
+    if (!result.isDone)
+      throw new ApplyError('cluster', lineOf({ id, ...result }), [
+        'next: remove the cause, and run this command again',
+      ]);
+  }
+}

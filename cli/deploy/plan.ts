@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+// Reads and renders what the command line names, as `check --server` does, and prepares its delivery. Nothing is touched yet.
+
+import { refuseUnbundled } from '../../engine/delivery/bundle/files.ts';
+import { objectId } from '../../engine/index.ts';
+import { readDocuments } from '../../engine/manifest/index.ts';
+import { inNamespace, scopesOf } from '../../engine/record/listable.ts';
+import { objectOf } from '../../engine/record/set.ts';
+import type { ChartSource, RenderedStream, Renderer } from '../../engine/render/index.ts';
+import { recognise } from '../../engine/render/recognise.ts';
+import { refusalOf } from '../../project/discover/rendering.ts';
+import { type ReadSet, readSet } from '../check/server/check.ts';
+import { UsageError } from '../exit.ts';
+import { isExcludedBy } from '../flags/search.ts';
+import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
+import type { Deployment, Objects, Plan } from './deployment.ts';
+import { type RenderedChart, renderForRelease } from './helm/upgrade.ts';
+import { leftBehind } from './objects.ts';
+import { askFor } from './request.ts';
+
+/** @param builtIn renders everything but a chart that the user's Helm will apply */
+export async function planChange(run: Deployment, builtIn: Renderer): Promise<Plan> {
+  const { args, io, installation, reader, found, environment } = run;
+  const [path = '-', second] = args.positionals;
+  const isOneChart =
+    second === undefined && !args.has('from') && ['chart', 'archive'].includes(recognise(path));
+  let helm: RenderedChart | undefined;
+  async function chart(source: ChartSource): Promise<RenderedStream> {
+    if (isDelegated(run) || args.list('delete').includes(source.path)) return builtIn.chart(source);
+    if (!isOneChart)
+      throw new UsageError(
+        `${JSON.stringify(source.path)} is a chart among other objects, and Helm must apply it`,
+        'deploy the chart alone, or apply everything with --gitops or -- COMMAND',
+      );
+    for (const flag of ['kube-version', 'api-versions', 'root'].filter((one) => args.has(one)))
+      io.err(`note: --${flag} has no effect, because your Helm renders the chart for the cluster\n`);
+    helm = await renderForRelease(source, inCluster(run));
+    return traced(helm, () =>
+      builtIn.chart({
+        ...source,
+        job: { ...source.job, release: args.text('release') ?? run.application, includeCrds: true },
+      }),
+    );
+  }
+  const read = await readSet(args, io, {
+    ...{ installation, reader, project: found.project, environment: environment.name },
+    renderer: { ...builtIn, chart },
+    isExcluded: isExcludedBy(args, found),
+  });
+  refuseUnbundled(read.placed);
+  const objects = objectsToApply(read, run);
+  const stated = read.set.entries.flatMap(({ id, digest }) => (digest === undefined ? [id] : []));
+  const writes = {
+    objects,
+    deletes: [
+      ...new Set([...stated, ...(objects.size === 0 ? [] : leftBehind(run.current?.objects, objects))]),
+    ],
+  };
+  return {
+    read,
+    apply: await (helm?.prepare(writes) ?? prepareDelivery(writes, run)),
+    ask: () => askFor(read, run),
+  };
+}
+
+/** Lets findings name the line of a template or value, if the built-in Helm renders the same. It runs only for a finding. */
+function traced(
+  { source, ...rest }: RenderedStream,
+  renderBuiltIn: () => Promise<RenderedStream>,
+): RenderedStream {
+  let own: Promise<RenderedStream | undefined> | undefined;
+  const lines = (bytes: Uint8Array): readonly string[] => Buffer.from(bytes).toString().split('\n');
+  return {
+    ...rest,
+    source: {
+      ...source,
+      async trace(value) {
+        own ??= renderBuiltIn().catch((error: unknown) => void refusalOf(error));
+        const other = (await own)?.source;
+        const [mine, its] = [source, other ?? source].map(({ bytes }) =>
+          lines(bytes).slice(0, value.location.line).join('\n'),
+        );
+        return (mine === its ? await other?.trace?.(value) : undefined) ?? value.location;
+      },
+    },
+  };
+}
+
+/** The listed objects with their rendered values, where the set has placeholders for random ones. */
+function objectsToApply({ inputs, placed, namespace, set }: ReadSet, { reader, found }: Deployment): Objects {
+  const listed = new Set(set.entries.flatMap(({ id, digest }) => (digest === undefined ? [] : [id])));
+  let documents = placed;
+  if (inputs.sources.some(({ printed }) => printed !== undefined)) {
+    const read = readDocuments(
+      inputs.sources.map((source) => ({ ...source, bytes: source.printed ?? source.bytes })),
+      reader,
+    );
+    documents =
+      namespace === undefined
+        ? read
+        : inNamespace(read, namespace, scopesOf(read, { stated: found.project.customKinds }));
+  }
+  return new Map(
+    documents.map((one) => [objectId(objectOf(one)), one.json] as const).filter(([id]) => listed.has(id)),
+  );
+}

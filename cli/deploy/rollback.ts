@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+// `deploy --rollback`: returns to the application's previous set. After a rollback the same command stays with that set, so an interrupted run
+// is finished, and never goes back twice.
+import { isDefinitionId } from '../../engine/delivery/ids.ts';
+import { idOf } from '../../engine/delivery/request/state.ts';
+import { UsageError } from '../exit.ts';
+import { readChange, requestRollback } from '../server/changes.ts';
+import { type Writes, write } from './apply.ts';
+import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
+import type { Apply, Change, Deployment, InCluster, Plan, ProvedSet } from './deployment.ts';
+import { PREVIOUS } from './flags.ts';
+import { differencesFrom, documentsOf } from './helm/compare.ts';
+import { findRelease } from './helm/find.ts';
+import {
+  conflictFlags,
+  isUnfinished,
+  type Release,
+  type Revision,
+  refuseUnreleasable,
+} from './helm/release.ts';
+import { streamSource } from './helm/render.ts';
+import { isHookObject, leftBehind, only, withLiveValues } from './objects.ts';
+import { changeOf, provedSet } from './request.ts';
+
+/** Rejects with {UsageError} if there is nothing to return to; {ClusterError} CLUSTER_* */
+export async function planRollback(run: Deployment): Promise<Plan> {
+  const { args, server, environment, application, current, undone } = run;
+  const target = targetOf(run);
+  const newer = target === current ? undone : current;
+  const added = leftBehind(newer?.objects, target.objects);
+  const objects = only(target.objects, (_id, json) => !isHookObject(json));
+  const byHelm = isDelegated(run)
+    ? undefined
+    : await prepareHelm(target, { objects, deletes: added }, inCluster(run));
+  const apply =
+    byHelm ??
+    (await prepareDelivery(
+      { objects: args.has('gitops') ? objects : await withLiveValues(objects, run.cluster), deletes: added },
+      run,
+    ));
+  async function ask(): Promise<Change> {
+    const allowed = provedSet(
+      await requestRollback(server, environment.name, {
+        application,
+        set: target.set,
+        reason: args.text('reason'),
+      }),
+      run,
+    );
+    const view = await readChange(server, target.set, { environment: environment.name });
+    // The server calls the set replaced until its first object is stored again.
+    return changeOf(
+      { ...view, record: allowed.content.record, state: 'released', isKnown: true },
+      target.content.objects,
+      run,
+    );
+  }
+  return { ask, apply: (change) => apply({ ...change, deletes: added }) };
+}
+
+function targetOf({ args, io, application, current, previous, undone }: Deployment): ProvedSet {
+  const named = args.text('rollback') ?? PREVIOUS;
+  const isRepeated = named === PREVIOUS && current !== undefined && undone !== undefined;
+  if (isRepeated) {
+    const further = previous === undefined ? '' : `; to go back further, use --rollback=${idOf(previous)}`;
+    io.err(
+      `note: change ${idOf(undone)} was rolled back already, so this run finishes that rollback${further}\n`,
+    );
+    return current;
+  }
+  const target =
+    named === PREVIOUS
+      ? previous
+      : [previous, current].find((one) => one?.set.startsWith(named) && named.startsWith(idOf(one)));
+  if (target !== undefined) return target;
+  throw previous === undefined
+    ? new UsageError(
+        `application ${JSON.stringify(application)} has no earlier change to return to`,
+        'countersign status shows the applications; choose one with --application NAME',
+      )
+    : new UsageError(
+        `${JSON.stringify(named)} is not the id of the previous change`,
+        `a rollback goes back one change at a time: use --rollback=${idOf(previous)}`,
+      );
+}
+
+/** Prepares `helm rollback`. Undefined if Helm has no revision with the objects of the set. */
+async function prepareHelm(target: ProvedSet, writes: Writes, run: InCluster): Promise<Apply | undefined> {
+  const release = await findRelease(run.current?.objects ?? target.objects, writes.deletes, run);
+  if (release === undefined) return undefined;
+  const history = await release.history();
+  const fitting: Revision[] = [];
+  for (const revision of history.toReversed()) {
+    if (await hasObjects(revision, target, release, run)) fitting.push(revision);
+    if (fitting.some((one) => !isUnfinished(one))) break;
+  }
+  const [last, wanted] = [history.at(-1), fitting.at(-1)];
+  if (last === undefined || wanted === undefined) {
+    run.io.err('note: Helm no longer has a revision with these objects, so they are applied without Helm\n');
+    return undefined;
+  }
+  const { current } = run;
+  const isAbandoned =
+    isUnfinished(last) &&
+    fitting[0] !== last &&
+    current !== undefined &&
+    target !== current &&
+    !(await hasObjects(last, current, release, run));
+  if (isAbandoned && run.args.text('rollback') === PREVIOUS)
+    throw new UsageError(
+      `revision ${last.number} of the release is ${last.status}, but it has changed nothing: change ${idOf(current)} still runs`,
+      `to leave that change as well, use --rollback=${idOf(target)}`,
+    );
+  await refuseUnreleasable(release, writes, run);
+  return async ({ deletes }) => {
+    // Helm finds what to remove by comparing with its last revision, so an interrupted rollback must not be that one.
+    if (fitting[0] === last && isUnfinished(last) && wanted !== last) await release.drop(last);
+    await write({ objects: only(writes.objects, isDefinitionId), deletes: [] }, run);
+    if (wanted !== last || last.status !== 'deployed')
+      await release.change([
+        'rollback',
+        release.name,
+        String(wanted.number),
+        ...conflictFlags(release, await release.stored(wanted.number)),
+      ]);
+    await write({ objects: new Map(), deletes }, run);
+  };
+}
+
+/** Whether a revision has the objects of a set. It lacks the definitions of `crds/`. */
+async function hasObjects(
+  { number }: Revision,
+  { objects }: ProvedSet,
+  release: Release,
+  { reader, found }: InCluster,
+): Promise<boolean> {
+  const source = streamSource(release.name, (await release.stored(number)).stream);
+  const reading = { reader, found, namespace: release.namespace };
+  const stored = documentsOf(source, reading);
+  return (
+    differencesFrom(
+      only(objects, (id) => stored.has(id) || !isDefinitionId(id)),
+      source,
+      reading,
+    ).length === 0
+  );
+}
