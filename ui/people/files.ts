@@ -70,7 +70,7 @@ export function openFileReader(): FileReader {
   let last = { basis: '', proofs: new Map<string, FileProof>() };
   return async (found, published, now) => {
     const { project } = found;
-    const [folder, keys] = [statementsFolder(found), loginIssuer(project)?.jwks.file];
+    const [folder, keys] = [statementsFolder(found), loginIssuer(project)?.jwks?.file];
     const { files, troubles } = await attempt(async () => {
       const all = [...published.files, ...(folder === undefined ? [] : statementFiles(folder, true))];
       const basis = `${project.digest} ${keys !== undefined && existsSync(keys) && fileState(keys)}`;

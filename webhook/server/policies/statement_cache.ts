@@ -65,7 +65,7 @@ export function statementFilesState(
   published: readonly StatementFile[],
 ): string | undefined {
   const folder = statementsFolder(found);
-  const keys = loginIssuer(found.project)?.jwks.file;
+  const keys = loginIssuer(found.project)?.jwks?.file;
   try {
     return JSON.stringify([
       folder && folderState(folder),
