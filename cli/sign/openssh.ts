@@ -15,8 +15,8 @@ const TIMEOUT_MS = 2 * 60_000;
 interface RunOptions {
   readonly env: Io['env'];
   readonly input?: string;
-  /** Whether the program may ask at the terminal. Otherwise it reads a passphrase from `input`, and never waits for a person. */
-  readonly hasTerminal?: boolean;
+  /** Takes the terminal away from the program. It then reads a passphrase from `input`, and never waits for a person. */
+  readonly detached?: boolean;
 }
 
 interface RunResult {
@@ -27,9 +27,8 @@ interface RunResult {
 
 /** Rejects if the program cannot be started. */
 function run(program: string, args: readonly string[], options: RunOptions): Promise<RunResult> {
-  const { env, input = '', hasTerminal = false } = options;
+  const { env, input = '', detached = false } = options;
   return new Promise((resolve, reject) => {
-    const detached = !hasTerminal && process.platform !== 'win32';
     const child = spawn(program, args, { env, detached, timeout: TIMEOUT_MS });
     let [out, err] = ['', ''];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (out += text));
@@ -102,8 +101,10 @@ async function runKeygen(
   // A hardware key may ask for its PIN.
   const hasTerminal = isHardware && passphrase === undefined && io.errIsTerminal;
   const env = passphrase === undefined ? io.env : { ...io.env, SSH_ASKPASS_REQUIRE: 'never' };
+  // Windows, which has no user ids, would open a window for a detached program.
+  const detached = !hasTerminal && io.userId !== undefined;
   const start = (): Promise<RunResult> =>
-    run('ssh-keygen', args, { env, hasTerminal, input: `${passphrase ?? ''}\n` });
+    run('ssh-keygen', args, { env, detached, input: `${passphrase ?? ''}\n` });
   try {
     return await (hasTerminal && io.lendTerminal ? io.lendTerminal(start) : start());
   } catch (cause) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the user's SSH keys and the person of the Project who owns one, and signs statements and requests with that key.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { AttestError } from '../../attest/error.ts';
 import { envelopeText, PAYLOAD_TYPE, preAuthEncoding } from '../../attest/sign/envelope.ts';
@@ -33,7 +33,9 @@ export interface SshSigner extends SigningSshKey {
   readonly person: Person;
 }
 
-const textOf = (file: string): string => orUndefined(() => readFileSync(file, 'utf8')) ?? '';
+/** A pipe is left unread, because it may hold a key of another kind and can be read only once. */
+const textOf = (file: string): string =>
+  orUndefined(() => (statSync(file).isFile() ? readFileSync(file, 'utf8') : '')) ?? '';
 
 /** The private key beside a `.pub` file, if there is one. The path is absolute, so that it is never taken for a flag. */
 const privateFileOf = (file: string): string | undefined =>

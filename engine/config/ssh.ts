@@ -6,9 +6,13 @@ import { messageOf } from '../../base/error.ts';
 import { textField } from '../manifest/index.ts';
 import { peopleAmong } from './deployers.ts';
 import { isAmong, type PeopleSettings, type Person, personOfKey } from './people.ts';
-import type { Project } from './project.ts';
 import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
+
+/** The sections of a Project that give people roles. */
+interface RoleSettings extends PeopleSettings {
+  readonly environments: readonly Environment[];
+}
 
 /** The people and groups that an environment gives a role. */
 const namedIn = ({ approvals = [], breakGlass, reinstate, deployers }: Environment): readonly string[] => [
@@ -20,13 +24,13 @@ const namedIn = ({ approvals = [], breakGlass, reinstate, deployers }: Environme
  * The entries of `waivers.from` that hold in an environment. An entry with a role in some environments holds only there, so the approvers
  * of staging get no say in production. Any other entry, such as a security team, holds everywhere.
  */
-function waiversIn({ waivers, environments }: Project, own: Environment): readonly string[] {
+function waiversIn({ waivers, environments }: RoleSettings, own: Environment): readonly string[] {
   const [here, anywhere] = [namedIn(own), environments.flatMap(namedIn)];
   return (waivers?.from ?? []).filter((name) => here.includes(name) || !anywhere.includes(name));
 }
 
 /** What a person's roles in one environment need. A deployer asks for waivers, and somebody else grants them. */
-function usesOf(person: Person, project: Project, environment: Environment): readonly KeyUse[] {
+function usesOf(person: Person, project: RoleSettings, environment: Environment): readonly KeyUse[] {
   const { approvals = [], breakGlass, reinstate, deployers } = environment;
   const approvers = approvals.flatMap(({ from }) => from);
   const holders: readonly (readonly [KeyUse, readonly string[]])[] = [
@@ -39,7 +43,7 @@ function usesOf(person: Person, project: Project, environment: Environment): rea
 }
 
 /** An entry gives all its uses in all its environments, so environments with other uses get another entry. */
-function entriesOf(person: Person, keys: readonly SshKey[], project: Project) {
+function entriesOf(person: Person, keys: readonly SshKey[], project: RoleSettings) {
   const roles = project.environments
     .map((environment) => ({ name: environment.name, uses: usesOf(person, project, environment) }))
     .filter(({ uses }) => uses.length > 0);
@@ -56,7 +60,7 @@ function entriesOf(person: Person, keys: readonly SshKey[], project: Project) {
 }
 
 /** Adds what `people[].ssh` stands for to `trust.keys` and `people[].keys`, and drops the comments of the keys. Call `sshFaults` first. */
-export function withSshKeys(project: Project): Project {
+export function withSshKeys<P extends RoleSettings>(project: P): P {
   const { people = [], trust = {} } = project;
   if (people.every(({ ssh }) => ssh === undefined)) return project;
   const expanded = people.map((person) => {

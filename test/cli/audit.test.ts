@@ -144,8 +144,23 @@ describe('an audit', () => {
     ];
     expect(outcomes.map(({ exit }) => exit)).toEqual([1, 5, 2]);
     // The ledger of a flag can be read, but no server has written to it.
-    await openLedger({ directory: at('silent'), now: () => new Date(0), create: true }).close();
+    const ledger = openLedger({ directory: at('silent'), now: () => new Date(0), create: true });
+    const named = {
+      service: 'countersign/countersign',
+      key: generateKeyPair().publicKeyPem,
+      log: ledger.trustedRoot(),
+    };
+    await ledger.close();
     expect(await guarded('--state', at('silent'))).toMatchObject({
+      exit: 5,
+      err: expect.stringContaining('warning: drift was not checked: '),
+    });
+    // The Project names a server that this user cannot ask.
+    writeFileSync(
+      at('protected.yaml'),
+      `${project.replace('recordSources: [{ledger: own}]', '')}server: ${JSON.stringify(named)}\n`,
+    );
+    expect(await guarded()).toMatchObject({
       exit: 5,
       err: expect.stringContaining('warning: drift was not checked: '),
     });

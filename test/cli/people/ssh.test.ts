@@ -93,6 +93,12 @@ describe('the signer', () => {
     expect(askPassword).toHaveBeenCalledTimes(1);
   });
 
+  it('leaves a key in a pipe for the reader of other keys', async () => {
+    // Reading this pipe would never end, because nobody writes to it.
+    execFileSync('mkfifo', [path('pipe')]);
+    expect(await signerWith({}, path('pipe'))).toBeUndefined();
+  });
+
   it('says why it cannot sign', async () => {
     await expect(sign({}, LOCKED)).rejects.toMatchObject(fault('KEY_PASSWORD', 'is locked, and no terminal'));
     await expect(sign({ env: { ...ENV, COUNTERSIGN_PASSWORD: 'no' } }, LOCKED)).rejects.toMatchObject(
