@@ -2,12 +2,11 @@
 // The key `deployers` of an environment: who may ask a server for a change.
 import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
 import { isAmong, type Person, providerGroups } from './people.ts';
-import type { Project } from './project.ts';
 import type { SchemaFault } from './schema.ts';
-import type { Environment } from './sections.ts';
+import type { Deployer, Environment } from './sections.ts';
+import type { Project } from './shape.ts';
 
-/** A person or a group, or the jobs of a project in GitLab or GitHub. `issuer` is a name under `issuers`. */
-export type Deployer = string | { readonly issuer: string; readonly project: string };
+export type { Deployer };
 
 /** Somebody whose signature or id token a server has verified. */
 export interface Identity {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the Project (`countersign.yaml`). Its schema is published (project.schema.json), and unknown keys are errors.
-// - project.ts reads the file, with schema.ts. sections.ts has most of its types.
+// - project.ts reads the file, with schema.ts. shape.ts and sections.ts have most of its types.
 // - These files check what a schema cannot, and have the types of their keys: people.ts, delivery.ts, actors.ts, record_sources.ts,
 //   on_call.ts, exemptions.ts, inventory.ts, retention.ts, ui.ts and duplicates.ts.
 // - logins.ts finds the person behind a login, and job_users.ts the person who started a job.

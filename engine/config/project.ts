@@ -4,36 +4,28 @@ import { hash } from 'node:crypto';
 import { isRecord } from '../../base/json/fields.ts';
 import { quotedList } from '../../base/text.ts';
 import { EngineError, type Problem } from '../error.ts';
-import { type Document, type JsonValue, locate, readDocuments, type Source } from '../manifest/index.ts';
+import { type Document, locate, readDocuments, type Source } from '../manifest/index.ts';
 import { malformedName } from '../policy/namespaces/index.ts';
-import type { RegoVersion } from '../policy/sources.ts';
 import { canonicalBytes } from '../record/canonical.ts';
-import type { RegoLimits } from '../rego/limits.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import { actorFaults } from './actors.ts';
 import { settingsDigestsOf } from './binding.ts';
-import { durationMs, type ProjectDelivery } from './delivery.ts';
+import { durationMs } from './delivery.ts';
 import { deployerFaults } from './deployers.ts';
 import { declaredTwice } from './duplicates.ts';
-import { type Exemption, exemptionFaults } from './exemptions.ts';
+import { exemptionFaults } from './exemptions.ts';
 import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
-import { type Forge, type LoginRule, type Person, peopleFaults, type WaiverRule } from './people.ts';
+import { peopleFaults } from './people.ts';
 import { validate } from './project.validate.js';
 import { recordSourceFaults } from './record_sources.ts';
 import { retentionFaults } from './retention.ts';
 import { faultsBy } from './schema.ts';
-import type {
-  CustomKind,
-  Environment,
-  InventorySettings,
-  LedgerSettings,
-  ProjectIssuer,
-  Registry,
-} from './sections.ts';
-import { type ServerSettings, serverFaults, withServers } from './server.ts';
+import type { Environment } from './sections.ts';
+import { serverFaults, withServers } from './server.ts';
+import type { Project } from './shape.ts';
 import { sshFaults, withSshKeys } from './ssh.ts';
-import { type UiSettings, uiFaults } from './ui.ts';
+import { uiFaults } from './ui.ts';
 
 export type {
   ArchiveIn,
@@ -43,62 +35,7 @@ export type {
   LedgerSettings,
   ProjectIssuer,
 } from './sections.ts';
-
-/** The file `countersign.yaml`. Paths in it are relative to its own folder. */
-export interface Project extends ProjectDelivery {
-  readonly environments: readonly Environment[];
-  /** What the webhook does with objects that belong to no environment. Default: `deny`. */
-  readonly unmapped: 'deny' | 'warn' | 'allow';
-  readonly exemptions?: readonly Exemption[];
-  readonly inventory?: InventorySettings;
-  /** The scope of custom kinds whose CustomResourceDefinitions are not available. */
-  readonly customKinds?: readonly CustomKind[];
-  readonly policies: readonly {
-    readonly path: string;
-    /** The path as the file writes it. Set once `path` has been resolved; it is no key of the file. */
-    readonly name?: string;
-    /** The Rego packages of Conftest rules, or globs such as `team.*`. These are not Kubernetes namespaces. Default: `main`. */
-    readonly namespaces?: readonly string[];
-    /** The Rego version of files that do not set their own. The manifest of a policy bundle can set it. */
-    readonly regoVersion?: RegoVersion;
-    /** The parameters of this policy's rules, by rule code. */
-    readonly parameters?: Readonly<Record<string, unknown>>;
-    /** Files whose keys become the document under `data` of this policy. */
-    readonly data?: readonly string[];
-  }[];
-  /** Patterns of files and folders that `check` leaves out when it searches a folder. Relative to the folder of the Project. */
-  readonly exclude?: readonly string[];
-  /** Whether a failing builtin is an error in Conftest rules too. In native rules it always is. */
-  readonly strictErrors?: boolean;
-  readonly issuers?: readonly ProjectIssuer[];
-  /** Whose signatures count, written as in a trust file: public keys, keyless signers of images, and transparency logs. */
-  readonly trust?: {
-    readonly keys?: readonly JsonValue[];
-    readonly identities?: readonly JsonValue[];
-    readonly logs?: readonly JsonValue[];
-  };
-  /** The server, or one for each cluster. `trust`, `webhookKeys` and `recordSources` of a loaded Project include what it stands for. */
-  readonly server?: ServerSettings | readonly ServerSettings[];
-  readonly registries?: readonly Registry[];
-  readonly ledger?: LedgerSettings;
-  /** Whether inputs are stored beside the ledger for `replay`. Default: `keep`. */
-  readonly inputs?: 'keep' | 'none';
-  readonly people?: readonly Person[];
-  /** The folder of the statements that people have signed, such as approvals and waivers. */
-  readonly statements?: { readonly directory: string };
-  readonly waivers?: WaiverRule;
-  readonly login?: LoginRule;
-  /** The roles in the web UI. */
-  readonly ui?: UiSettings;
-  /** The forges that approvals are imported from. */
-  readonly forges?: readonly Forge[];
-  /** Limits for one evaluation of a policy that differ from the defaults. */
-  readonly limits?: Partial<RegoLimits>;
-  /** SHA-256 (hex) of the Project's canonical JSON. */
-  readonly digest: string;
-  /** SHA-256 (hex) of the settings that affect each environment, by its name. Without it, approvals and records bind `digest`. */
-  readonly settingsDigests?: Readonly<Record<string, string>>;
-}
+export type { Project };
 
 type ProjectDocument = Partial<Omit<Project, 'digest' | 'settingsDigests'>>;
 

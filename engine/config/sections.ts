@@ -3,7 +3,6 @@
 import type { Enforce, Enforcements } from '../evaluate/decide/enforcement.ts';
 import type { Severity } from '../evaluate/decide/finding.ts';
 import type { EnvironmentDelivery } from './delivery.ts';
-import type { Deployer } from './deployers.ts';
 import type { ApprovalRule, BreakGlassRule } from './people.ts';
 
 /** Which attestations are fetched. They must be signed by a signer that is trusted for `provenance` in this environment. */
@@ -137,6 +136,9 @@ export interface InventorySettings {
   /** How old the inventory may be, such as `90s`, `5m` or `1h`. Default: `2m`. */
   readonly maxAge?: string;
 }
+
+/** A person or a group, or the jobs of a project in GitLab or GitHub. `issuer` is a name under `issuers`. */
+export type Deployer = string | { readonly issuer: string; readonly project: string };
 
 /** A deployment target and its requirements. */
 export interface Environment extends EnvironmentDelivery {

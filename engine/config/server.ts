@@ -1,27 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `server` of the Project, which `install` writes: how commands reach the server of a cluster, and the keys that prove it.
-import type { JsonValue } from '../manifest/index.ts';
-import type { Project } from './project.ts';
 import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
+import type { Project, ServerSettings } from './shape.ts';
 
-/** The server of one cluster. It has a `url`, a `service`, or both. */
-export interface ServerSettings {
-  /** The cluster, as environments name it. Absent: the server of all environments without a server of their own. */
-  readonly cluster?: string;
-  /** The uid of the cluster's namespace `kube-system`. Commands touch no other cluster. */
-  readonly uid?: string;
-  /** The public address. Without it, commands use a port-forward to `service`. */
-  readonly url?: string;
-  /** The Service, as `NAMESPACE/NAME`. */
-  readonly service?: string;
-  /** The CA of its certificate, as PEM. Absent: the CAs of the system. */
-  readonly ca?: string;
-  /** The public key that signs its records, as PEM. */
-  readonly key: string;
-  /** Its ledger, written as an entry of `trust.logs`. */
-  readonly log: JsonValue;
-}
+export type { ServerSettings };
 
 type Servers = Pick<Project, 'server'>;
 
