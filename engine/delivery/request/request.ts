@@ -35,7 +35,7 @@ export interface RequestedChange {
 
 /** The large parts of a check. No part has the value of a Secret. */
 export interface RequestContent {
-  /** A CheckRequest with the same objects, and the deletes that the server has added to them. */
+  /** A CheckRequest with the same objects, and the deletes that the server has added to them. Empty unless the change waits. */
   readonly body: string;
   readonly removals: readonly string[];
   readonly listing: string;

@@ -4,6 +4,7 @@
 import { plural } from '../../../base/text.ts';
 import { type ApprovalRequirement, countApprovals } from '../../approvals/approval.ts';
 import { rejectedText, rejectionRemedy } from '../../approvals/rejection.ts';
+import { membersOf } from '../../approvals/signatories.ts';
 import { digestOfAll } from '../../config/binding.ts';
 import type { Identity } from '../../config/deployers.ts';
 import { isAmong, type Person } from '../../config/people.ts';
@@ -140,7 +141,7 @@ function progressOf(
   return (environment.approvals ?? []).map(({ role, count, from }) => {
     const approvedBy = counted.filter((one) => one.role === role).map(({ person }) => person);
     const groups = Object.entries(project.login?.groups?.map ?? {}).flatMap(([name, own]) =>
-      own.some((group) => from.includes(group)) ? [`members of ${name}`] : [],
+      own.some((group) => from.includes(group)) ? [membersOf(name)] : [],
     );
     const able = (project.people ?? []).filter(
       (person) => isAmong(person, from) && isFree(person, change, counted),

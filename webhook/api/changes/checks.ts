@@ -181,7 +181,8 @@ async function record(
     counted: requested.counted,
     ...(denial && { deniedBy: denial }),
   };
-  const { body, removals, listing, objects } = requested;
+  const { removals, listing, objects } = requested;
+  const body = denial === 'approvals' ? requested.body : '';
   await store.put(change, { body, removals, listing, objects, decision, titles, record: signed, statements });
   await replicas.announce();
   log({

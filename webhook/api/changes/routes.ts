@@ -2,6 +2,7 @@
 // Answers the routes for changes, applications, rollbacks and statements. A caller sees only the environments in which they have a role.
 import { type EventEmitter, once } from 'node:events';
 import { textAt } from '../../../base/json/fields.ts';
+import { parseJson } from '../../../base/json/parse.ts';
 import { parseStrict } from '../../../base/json/strict.ts';
 import type { Identity } from '../../../engine/config/deployers.ts';
 import { mayRead } from '../../../engine/config/readers.ts';
@@ -168,7 +169,7 @@ export function openRoutes(
     return {
       listing: text(LISTING_FILE),
       objects: text(OBJECTS_FILE),
-      record: JSON.parse(text(RECORD_FILE)),
+      record: parseJson(text(RECORD_FILE)),
     };
   }
 

@@ -11,6 +11,7 @@ import { preAuthEncoding } from '../../../attest/sign/envelope.ts';
 import type { Signer } from '../../../attest/sign/key.ts';
 import { sharedRuns } from '../../../base/async.ts';
 import { codeOf } from '../../../base/error.ts';
+import { parseJson, parseJsonBytes } from '../../../base/json/parse.ts';
 import { MIB } from '../../../base/units.ts';
 import type { RequestContent, RequestedChange } from '../../../engine/delivery/request/request.ts';
 import { writeWhole, writing } from '../../../project/files/whole.ts';
@@ -54,7 +55,7 @@ export function openRequestStore(
     const [signature = '', json = ''] = Buffer.from(bytes).toString().split('\n');
     const signed = preAuthEncoding(TYPE, Buffer.from(json));
     const digest = signer.algorithm === 'ed25519' ? null : 'sha256';
-    if (verify(digest, signed, key, Buffer.from(signature, 'base64'))) keep(JSON.parse(json));
+    if (verify(digest, signed, key, Buffer.from(signature, 'base64'))) keep(parseJson(json));
     else ignored(name);
     seen.add(name);
   };
@@ -79,8 +80,7 @@ export function openRequestStore(
     contentOf: async (change) => {
       const digest = 'content' in change ? change.content : latest.get(keyOf(change))?.content;
       const bytes = await files.get(`content-${digest}`, MAX_BYTES);
-      if (bytes !== undefined && hash('sha256', bytes) === digest)
-        return JSON.parse(Buffer.from(bytes).toString());
+      if (bytes !== undefined && hash('sha256', bytes) === digest) return parseJsonBytes(bytes);
       throw new AttestError('LEDGER_CORRUPT', 'the stored objects of this change were changed or removed', {
         hint: 'find out who can write beside the ledger, and ask again with deploy --revision TEXT',
       });
