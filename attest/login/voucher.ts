@@ -51,7 +51,7 @@ export function vouchedKeyring(
   { trust, ...purpose }: VoucherTrust,
 ): Keyring | string {
   if (voucher === undefined)
-    return "no server has vouched for the provider's key: send the signature to the server";
+    return "no server has vouched for the provider's key: send the file to the server with countersign publish";
   const verdict = verifyEnvelope(Buffer.from(JSON.stringify(voucher)), trust, {
     ...purpose,
     use: 'record',

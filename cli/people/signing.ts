@@ -1,46 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-// The steps that all commands for signed statements share: find the Project and the environment, ask, sign (signer.ts), and send the
-// statement to the server or write it to a file.
+// The steps that all commands for signed statements share: ask, sign (signer.ts), and send the statement to the server or write it to a file.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AttestError } from '../../attest/index.ts';
+import { isLogin } from '../../attest/login/index.ts';
 import { codeOf, messageOf } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import {
   type AnySignedStatement,
-  type GatheredStatements,
   isSigned,
   readSigned,
-  type StatementFile,
   type StatementKind,
-  statementId,
 } from '../../engine/approvals/index.ts';
-import { readUnverifiedStatement } from '../../engine/approvals/unverified.ts';
-import { type Environment, environmentNamed } from '../../engine/config/project.ts';
-import { type ChangeSummary, ID_DIGITS } from '../../engine/delivery/request/view.ts';
-import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
 import { readSource } from '../../project/files/read.ts';
-import { findInstallation } from '../../project/installation.ts';
 import { write } from '../../project/ledger/state.ts';
 import { acceptSigned, type Draft, draftBytes, signedName } from '../../project/people/draft.ts';
 import type { DraftContext } from '../../project/people/drafts.ts';
-import { gatherFor, provedFile, statementsFolder, trustOf } from '../../project/people/standing.ts';
+import { keysBeforeVoucher } from '../../project/people/login.ts';
+import { provedFile, statementsFolder, trustOf } from '../../project/people/standing.ts';
 import type { LoadedProject } from '../../project/project.ts';
-import { findProject } from '../../project/project.ts';
-import type { Args, Flags } from '../args.ts';
+import type { Flags } from '../args.ts';
 import { requireYes } from '../confirm.ts';
 import { UsageError } from '../exit.ts';
 import { PASSWORD_FLAG } from '../flags/signing.ts';
-import { requiredFlag } from '../flags/values.ts';
-import type { Io } from '../io.ts';
-import { readStatements, sendStatement } from '../server/changes.ts';
-import { hasServer, protectedEnvironment } from '../server/find.ts';
+import { sendStatement } from '../server/changes.ts';
 import { SERVER_FLAGS } from '../server/flags.ts';
-import type { Server } from '../server/server.ts';
-import { sshKeyIn } from '../sign/ssh.ts';
-import { namesSigner, openStatementSigner, type StatementSigner } from './signer.ts';
-
+import { asksFirst, type SigningContext, shortId, usesServer, withServer } from './context.ts';
+import { openStatementSigner, type StatementSigner } from './signer.ts';
 /** Flags of every command that signs. */
 export const STATEMENT_FLAGS: Flags = {
   ...SERVER_FLAGS,
@@ -75,102 +63,6 @@ export const READING_FLAGS: Flags = {
   project: STATEMENT_FLAGS['project'] ?? { help: '' },
   ...SERVER_FLAGS,
 };
-
-/** A command with its Project, before an environment is chosen. */
-export interface ProjectContext {
-  readonly found: LoadedProject;
-  readonly args: Args;
-  readonly io: Io;
-}
-
-export interface SigningContext extends ProjectContext {
-  readonly environment: Environment;
-  /** Whether statements go to the environment's server even if the Project has a folder for them. */
-  readonly prefersServer?: boolean;
-  /** Whether the argument is an id. The command has then shown its subject, and asks even if a flag names the signer. */
-  readonly isById?: true;
-}
-
-/** Undefined if there is no Project. */
-export function optionalProject(args: Args, io: Io): ProjectContext | undefined {
-  const found = findProject(args.text('project'), openYamlReader(findInstallation().toolchain));
-  return found && { found, args, io: askingOnce(io) };
-}
-
-/** @throws {UsageError} if there is no Project */
-export function projectContext(args: Args, io: Io): ProjectContext {
-  const context = optionalProject(args, io);
-  if (context !== undefined) return context;
-  throw new UsageError(
-    'there is no Project',
-    'create one with countersign init, or name one with --project FILE',
-  );
-}
-
-/** A locked key signs several requests and the statement, and its owner should type the passphrase once. */
-function askingOnce(io: Io): Io {
-  const { askPassword } = io;
-  if (askPassword === undefined) return io;
-  const answers = new Map<string, Promise<string | undefined>>();
-  return {
-    ...io,
-    askPassword: (question) => {
-      const answer = answers.get(question) ?? askPassword(question);
-      answers.set(question, answer);
-      return answer;
-    },
-  };
-}
-
-/** Adds the environment of `--env`. With a server or deployers, the only protected one is the default. @throws {UsageError} */
-export function withEnvironment(context: ProjectContext): SigningContext {
-  const { found, args } = context;
-  const environment =
-    !args.has('env') &&
-    (hasServer(found.project) || found.project.environments.some(({ deployers }) => deployers !== undefined))
-      ? protectedEnvironment(found, args)
-      : environmentNamed(found.project, requiredFlag(args, 'env'));
-  return { ...context, environment };
-}
-
-/** @throws {UsageError} if there is no Project, or if no environment is named */
-export const signingContext = (args: Args, io: Io): SigningContext =>
-  withEnvironment(projectContext(args, io));
-
-/** Makes the server the place of statements, unless a flag names the signer: such a command writes to the Project's folder if it has one. */
-export const preferringServer = (context: SigningContext): SigningContext => ({
-  ...context,
-  prefersServer: !namesSigner(context.args),
-});
-
-/** Whether the environment's statements are kept by its server. */
-const usesServer = ({ found, environment, prefersServer, isById }: SigningContext): boolean =>
-  hasServer(found.project, environment) &&
-  (isById ?? (prefersServer === true || statementsFolder(found) === undefined));
-
-/** Whether the person is asked before signing. They are not if they have named the signer, and the subject by files or flags. */
-export const asksFirst = ({ found, args, isById }: SigningContext): boolean =>
-  isById ?? (hasServer(found.project) && !namesSigner(args));
-
-/** Connects to the environment's server for one step, so that no connection stays open while a person reads. */
-export async function withServer<T>(
-  context: SigningContext,
-  use: (server: Server) => Promise<T>,
-): Promise<T> {
-  const { args } = context;
-  const key = args.text('key');
-  // Only SSH keys sign requests. With another key, the request carries the user's usual credential.
-  const own =
-    key === undefined || sshKeyIn(key) !== undefined
-      ? args
-      : { ...args, text: (name: string) => (name === 'key' ? undefined : args.text(name)) };
-  const server = await (await import('../server/open.ts')).openServer({ ...context, args: own });
-  try {
-    return await use(server);
-  } finally {
-    await server.close();
-  }
-}
 
 const UNITS_MS = { d: 86_400_000, h: 3_600_000, m: 60_000 } as const;
 const TIME = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d{1,3})?Z$/;
@@ -218,25 +110,30 @@ interface SigningOptions {
 /**
  * Signs a statement, and sends it to the server or writes it to `--out` or the Project's folder.
  * Nothing is stored unless the Project trusts this signer for it (`acceptSigned`).
+ * @param stated as a function, it is drafted again after the answer: a person may read for long, and a login must soon follow the draft's time
  * @throws {UsageError}
  * @throws {AttestError} KEY_* | SERVER_* | LEDGER_UNAVAILABLE (the file cannot be written)
  * @throws {EngineError} RECORD_SHAPE | RECORD_TOO_LARGE
  */
 export async function signAndStore<K extends StatementKind>(
-  draft: Draft<K>,
+  stated: Draft<K> | (() => Draft<K>),
   context: SigningContext,
   options: SigningOptions = {},
 ): Promise<StoredStatement> {
   const { found, environment, args, io } = context;
-  const bytes = draftBytes(draft);
+  const draftNow = (): Draft<K> => (typeof stated === 'function' ? stated() : stated);
+  const first = draftNow();
+  // A statement that breaks its schema is refused before the question.
+  draftBytes(first);
   const named = args.text('out');
   const isSent = named === undefined && usesServer(context);
   // Checked before anybody is asked for a password or a login.
   if (named !== undefined) refuseExisting(named);
-  else if (!isSent) fileFor(draft.kind, found);
+  else if (!isSent) fileFor(first.kind, found);
   const signer = options.signer ?? (await openStatementSigner(context));
-  if (asksFirst(context)) await ask(draft, context, { ...options, signer });
-  const text = await signer.sign(bytes);
+  if (asksFirst(context)) await ask(first, context, { ...options, signer });
+  const draft = draftNow();
+  const text = await signer.sign(draftBytes(draft));
   const own = signedName(draft.kind, text);
   const file = named ?? (isSent ? own : fileFor(own, found));
   refuseExisting(file);
@@ -249,9 +146,15 @@ export async function signAndStore<K extends StatementKind>(
     } catch (error) {
       // In an emergency the server may be what is broken.
       if (draft.kind !== 'break-glass' || codeOf(error) === 'SERVER_REFUSED') throw error;
-      io.err(`warning: the server does not have the break-glass yet: ${oneLine(messageOf(error))}\n`);
+      io.err(
+        `warning: the server does not have the break-glass yet, so it is kept as ${file}: ${oneLine(messageOf(error))}\nhint: if the webhook is down and blocks the cluster, see docs/operate/recovery.md\n`,
+      );
     }
   write(file, text, 0o644);
+  if (isLogin(Buffer.from(text)) && keysBeforeVoucher(found.project) !== undefined)
+    io.err(
+      `note: a signature by login counts only when the server has it: countersign publish ${oneLine(file)}\n`,
+    );
   return { signed, name: file, isSent: false };
 }
 
@@ -264,31 +167,21 @@ async function ask<K extends StatementKind>(
   if (person !== undefined)
     for (const check of [checkDraft, checkSigner])
       check?.({ person: person.name, groups: person.groups ?? [], how: 'key' });
-  if (question === undefined) {
-    const sets = subject.filter(({ name }) => name === 'set.txt').map(({ digest }) => shortId(digest.sha256));
-    context.io.out(fieldsText(kind, { ...(sets.length > 0 && { change: sets.join(', ') }), ...predicate }));
-  }
+  if (question === undefined) context.io.out(fieldsText(kind, { subject, predicate }));
   const as = person === undefined ? '' : ` as ${person.name}`;
   await requireYes(oneLine(`${question ?? `sign this ${kind}`}${as}?`), 'nothing was signed', context);
 }
 
-/** A heading, and below it each field of a statement. */
-const fieldsText = (heading: string, fields: object): string =>
-  [
-    oneLine(heading),
-    ...Object.entries(fields).map(
-      ([name, value]) =>
-        `    ${oneLine(name)}: ${shown(typeof value === 'string' ? value : JSON.stringify(value))}`,
-    ),
-    '',
-  ].join('\n');
+/** A heading, and below it the changes that a statement is about and each of its fields. */
+function fieldsText(heading: string, { subject, predicate }: Pick<Draft, 'subject' | 'predicate'>): string {
+  const sets = subject.filter(({ name }) => name === 'set.txt').map(({ digest }) => shortId(digest.sha256));
+  const fields = Object.entries({ ...(sets.length > 0 && { change: sets.join(', ') }), ...predicate });
+  return `${[heading, ...fields.map(([name, value]) => `    ${name}: ${JSON.stringify(value)}`)].map(oneLine).join('\n')}\n`;
+}
 
 /** A signed statement with its signer and each field. */
 export const statementText = ({ kind, person, id, statement }: AnySignedStatement): string =>
-  fieldsText(`${kind} of ${person}, sha256:${id}`, statement.predicate);
-
-/** The id of a change or a statement. */
-export const shortId = (digest: string): string => digest.slice(0, ID_DIGITS);
+  fieldsText(`${kind} of ${person}, sha256:${id}`, statement);
 
 /** Begins the line that reports a stored statement: its file, or its kind and id. */
 export const storedLabel = ({ signed, name, isSent }: StoredStatement): string =>
@@ -331,29 +224,6 @@ export async function readVerifiedStatement(
     `${JSON.stringify(file)} is for environment ${JSON.stringify(own)}`,
     `use --env ${own} if you mean that environment`,
   );
-}
-
-/** The files that the environment's server keeps. They are verified like those of the Project's folder. */
-export const serverFiles = async (server: Server, { name }: Environment): Promise<readonly StatementFile[]> =>
-  (await readStatements(server, name)).map((bytes) => ({
-    name: `statement ${shortId(statementId(readUnverifiedStatement(bytes)?.payload ?? bytes))}`,
-    bytes,
-    isOwn: true,
-  }));
-
-/**
- * Reads the environment's statements: `signed` has all that verify, `standing` those in force, and `notes` explains the rest.
- * @param fetched the server's files, if the caller has them already
- */
-export async function gatherStatements(
-  context: SigningContext,
-  fetched?: readonly StatementFile[],
-): Promise<GatheredStatements> {
-  const { found, environment, args, io } = context;
-  const files =
-    fetched ??
-    (usesServer(context) ? await withServer(context, (server) => serverFiles(server, environment)) : []);
-  return gatherFor({ found, environment, folders: args.list('approvals'), files, now: io.now() });
 }
 
 /** Quotes foreign text for one line of output. */

@@ -16,6 +16,7 @@ import { readChange } from '../../project/changes/read.ts';
 import { claimOf, signerOf, UNKNOWN_STATEMENT } from '../../project/changes/statement.ts';
 import { verifyChange } from '../../project/changes/verify.ts';
 import { readLarge } from '../../project/files/read.ts';
+import { keysBeforeVoucher } from '../../project/people/login.ts';
 import { statementsFolder } from '../../project/people/standing.ts';
 import { statementFiles } from '../../project/people/statements.ts';
 import type { LoadedProject } from '../../project/project.ts';
@@ -27,6 +28,8 @@ interface VerifyItemOptions {
   readonly now: Date;
   /** Set by `--earlier`: accepts a change that may no longer be applied for the first time, for clusters that already run it. */
   readonly isEarlier: boolean;
+  /** Whether only the server gets the item. It adds the voucher that a signature by login may still lack. */
+  readonly isForServer?: boolean;
 }
 
 /** An item, and the reason if clusters would not accept it. */
@@ -52,7 +55,7 @@ export async function readVerifiedItem(path: string, options: VerifyItemOptions)
 /** Why clusters would ignore a statement: its format, environment or signer. Undefined if they would accept it. */
 async function statementRefusal(
   bytes: Uint8Array,
-  { found, now }: VerifyItemOptions,
+  { found, now, isForServer }: VerifyItemOptions,
 ): Promise<Refusal | undefined> {
   const claimed = claimOf(bytes);
   if (claimed === undefined)
@@ -64,7 +67,10 @@ async function statementRefusal(
         };
   if (found === undefined) return undefined;
   if (!hasEnvironment(found.project, claimed.environment)) return unknownEnvironment(claimed.environment);
-  const signer = await signerOf({ name: '', bytes, isOwn: false }, found.project, now);
+  const file = { name: '', bytes, isOwn: false };
+  const stored = await signerOf(file, found.project, now);
+  const keyring = typeof stored === 'string' && isForServer ? keysBeforeVoucher(found.project) : undefined;
+  const signer = keyring ? await signerOf(file, found.project, now, keyring) : stored;
   // A string is the reason why the Project does not accept the signer.
   return typeof signer === 'string' ? { message: signer } : undefined;
 }

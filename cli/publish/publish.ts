@@ -10,6 +10,9 @@ import { type Args, type Command, withTopic } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { hostOf, type Io } from '../io.ts';
+import { askedProject, refuseServerFlags } from '../server/asked.ts';
+import { hasServer } from '../server/find.ts';
+import { ASKING_FLAGS } from '../server/flags.ts';
 import { readVerifiedItem } from './items.ts';
 import { PROJECT_FLAGS, publishProject } from './project.ts';
 import { putAll, targetsOf } from './targets.ts';
@@ -19,7 +22,7 @@ export const publish: Command = {
   summary: 'Sends a change bundle, a signed statement or the Project to a place that clusters read.',
   positionals: 'BUNDLE|STATEMENT.json|PROJECT.yaml [TARGET]',
   details:
-    'TARGET is oci://REGISTRY/REPOSITORY, a folder, or the PostgreSQL URL of a ledger. Default: the recordSources of the Project.\nExit code 1 means that it does not verify against the Project, and nothing was published. Publishing it twice changes nothing.\nA Project is signed with --key, and goes to oci://REGISTRY/REPOSITORY:TAG with its policies, data and statements.',
+    'TARGET is oci://REGISTRY/REPOSITORY, a folder, or the PostgreSQL URL of a ledger. Default: the recordSources of the Project, and for a statement also its server.\nExit code 1 means that it does not verify against the Project, and nothing was published. Publishing it twice changes nothing.\nA Project is signed with --key, and goes to oci://REGISTRY/REPOSITORY:TAG with its policies, data and statements.',
   flags: {
     project: {
       value: 'FILE',
@@ -27,6 +30,7 @@ export const publish: Command = {
     },
     earlier: { help: 'publish a change that can no longer start, for clusters where it already runs' },
     ...REGISTRY_FLAGS,
+    ...ASKING_FLAGS,
     ...withTopic('publishing a Project', PROJECT_FLAGS),
   },
   run,
@@ -42,17 +46,23 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const reader = openYamlReader(findInstallation().toolchain);
   if (/\.ya?ml$/i.test(path)) {
     refuseFlags(args, ['project', 'earlier'], 'a Project is published');
+    refuseServerFlags(args, ['key']);
     return publishProject({ path, target, reader }, args, io);
   }
-  refuseFlags(args, Object.keys(PROJECT_FLAGS), 'only a Project is signed when it is published');
   const found = findProject(args.text('project'), reader);
-  const targets = targetsOf(target, found);
+  const signing = Object.keys(PROJECT_FLAGS).filter((flag) => flag !== 'key' || !hasServer(found?.project));
+  refuseFlags(args, signing, 'only a Project is signed when it is published');
+  // The server takes statements. It makes its change bundles itself.
+  const asked = target === undefined && /\.json$/i.test(path) ? askedProject(args, found) : undefined;
+  if (asked === undefined) refuseServerFlags(args);
+  const targets = targetsOf(target, found, asked !== undefined);
   if (targets.every(({ kind }) => kind !== 'registry'))
     refuseFlags(args, Object.keys(REGISTRY_FLAGS), 'no target is oci://…');
   const { item, refusal } = await readVerifiedItem(path, {
     found,
     now: io.now(),
     isEarlier: args.has('earlier'),
+    isForServer: asked !== undefined && targets.length === 0,
   });
   if (refusal !== undefined) {
     io.err(`refused: ${oneLine(`${JSON.stringify(path)} was not published: ${refusal.message}`)}\n`);
@@ -64,7 +74,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `the signature of ${JSON.stringify(path)} was not verified, because there is no Project`,
       'name one with --project FILE; each cluster verifies it anyway',
     );
-  await putAll(item, targets, { args, io, found });
+  await putAll(item, targets, { args, io, found, asked });
   return 0;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Verifies one statement that was published for the webhook: an approval, waiver or revocation that a person signed. It may also be a
 // revoking record, which a check writes to take back its own allow when it fails afterwards.
+import type { Keyring } from '../../attest/tokens/index.ts';
 import { decodeAnyBase64 } from '../../base/base64.ts';
 import { textAt } from '../../base/json/fields.ts';
 import { parseFile } from '../../base/json/strict.ts';
@@ -38,6 +39,7 @@ export async function signerOf(
   file: StatementFile,
   project: Project,
   now: Date,
+  keyring?: Keyring,
 ): Promise<Pick<AnySignedStatement, 'person' | 'how'> | string> {
   const trust = trustOf(project);
   const { environment, revokes } = claimedRecord(file.bytes) ?? {};
@@ -47,7 +49,7 @@ export async function signerOf(
       ? { person: 'the key for records', how: 'key' }
       : 'the revoking record is not signed by a trusted key, or is missing from the ledger';
   // `provedFile` verifies a signature by OIDC login, and `readSigned` decides whether the Project trusts the signer.
-  const signed = readSigned(await provedFile(file, project, now), {
+  const signed = readSigned(await provedFile(file, project, now, keyring), {
     trust,
     people: project.people ?? [],
     at: now,

@@ -13,7 +13,7 @@ import {
   statementId,
 } from '../../engine/approvals/index.ts';
 import type { Project } from '../../engine/config/project.ts';
-import { loginIssuer, publishedKeyring } from './login.ts';
+import { keysBeforeVoucher } from './login.ts';
 import { provedFile, trustOf } from './standing.ts';
 
 export interface Draft<K extends StatementKind = StatementKind> {
@@ -46,9 +46,7 @@ export async function acceptSigned<K extends StatementKind>(
   { name, text }: { readonly name: string; readonly text: string },
   { project, now }: { readonly project: Project; readonly now: Date },
 ): Promise<AnySignedStatement> {
-  const issuer = loginIssuer(project);
-  // The server vouches for the provider's key later, when it gets the file.
-  const keyring = issuer && !issuer.jwks ? publishedKeyring(project, issuer) : undefined;
+  const keyring = keysBeforeVoucher(project);
   const file = await provedFile({ name, bytes: Buffer.from(text), isOwn: true }, project, now, keyring);
   const signed = readSigned(file, {
     trust: trustOf(project),

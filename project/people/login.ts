@@ -188,3 +188,9 @@ function naming(file: string, read: () => Keyring): Keyring {
     });
   }
 }
+
+/** The keys for checking a login before a server has vouched for it. Undefined if the Project needs no vouchers. */
+export function keysBeforeVoucher(project: Project): Keyring | undefined {
+  const issuer = loginIssuer(project);
+  return issuer && !issuer.jwks ? publishedKeyring(project, issuer) : undefined;
+}
