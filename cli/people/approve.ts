@@ -8,6 +8,7 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { hasServer } from '../server/find.ts';
+import { optionalProject, type SigningContext, signingContext } from './context.ts';
 import { idArgument, namedById } from './ids/find.ts';
 import { reportChange } from './ids/progress.ts';
 import { approveChange } from './ids/verdict.ts';
@@ -17,13 +18,10 @@ import { refuseBesideId, refuseFlags, roleFor, SET_FLAGS, showSet, singleFile } 
 import { namesSigner } from './signer.ts';
 import {
   draftOptions,
-  optionalProject,
   parseEndTime,
   readVerifiedStatement,
-  type SigningContext,
   shown,
   signAndStore,
-  signingContext,
   statementText,
   storedLabel,
 } from './signing.ts';
@@ -69,7 +67,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   if (project === undefined || id === undefined) return approveFiles(args, io);
   refuseBesideId(args, 'an id', ['format']);
   const extras = optionalParts(args, io.now());
-  const named = await namedById(id, project);
+  const named = await namedById(id, project, 'waiting');
   return 'change' in named
     ? approveChange(named, extras)
     : approveStatement(named.statement, id, named.context);

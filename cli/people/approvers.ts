@@ -18,7 +18,7 @@ import { type ExitCode, UsageError } from '../exit.ts';
 import { flagChoice } from '../flags/values.ts';
 import type { Io } from '../io.ts';
 import { hasServer } from '../server/find.ts';
-import { type SigningContext, signingContext } from './signing.ts';
+import { type SigningContext, signingContext } from './context.ts';
 
 export const approvers: Command = {
   name: 'approvers',

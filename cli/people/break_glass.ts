@@ -10,18 +10,15 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { refuseArguments, requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { gatherStatements, preferringServer, type SigningContext, signingContext } from './context.ts';
 import { hintToPublish } from './orders/effect.ts';
 import {
   draftOptions,
-  gatherStatements,
   parseEndTime,
-  preferringServer,
   READING_FLAGS,
-  type SigningContext,
   STATEMENT_FLAGS,
   shown,
   signAndStore,
-  signingContext,
   storedLabel,
 } from './signing.ts';
 import { usesInLedger } from './uses.ts';
@@ -118,12 +115,13 @@ export const reviews: Command = {
 /** How many records used each break-glass, by its id. Undefined without a ledger, and also, with a note, if the ledger cannot be read. */
 async function usesOf(
   all: readonly Review[],
-  { args, found, io }: SigningContext,
+  { args, found, environment, io }: SigningContext,
 ): Promise<UseCounts | undefined> {
-  if (!args.has('state') && found.project.ledger === undefined) return undefined;
+  if (!args.has('state') && (found.project.ledger ?? found.project.server) === undefined) return undefined;
   try {
     return await usesInLedger(
       all.map(({ id, from }) => ({ id, since: from })),
+      environment.name,
       args,
       io,
     );

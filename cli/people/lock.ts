@@ -18,14 +18,12 @@ import { type ExitCode, UsageError } from '../exit.ts';
 import { isExcludedBy } from '../flags/search.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { gatherStatements, type SigningContext, signingContext } from './context.ts';
 import {
-  gatherStatements,
   READING_FLAGS,
-  type SigningContext,
   STATEMENT_FLAGS,
   shown,
   signAndStore,
-  signingContext,
   storedArguments,
   storedLabel,
 } from './signing.ts';

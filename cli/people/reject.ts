@@ -7,19 +7,13 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { optionalProject, signingContext } from './context.ts';
 import { changeById, idArgument } from './ids/find.ts';
 import { rejectChange } from './ids/verdict.ts';
 import { hintToPublish } from './orders/effect.ts';
 import { refuseBesideId, refuseFlags, roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
 import { namesSigner } from './signer.ts';
-import {
-  draftOptions,
-  optionalProject,
-  shown,
-  signAndStore,
-  signingContext,
-  storedLabel,
-} from './signing.ts';
+import { draftOptions, shown, signAndStore, storedLabel } from './signing.ts';
 
 export const reject: Command = {
   name: 'reject',
@@ -49,7 +43,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   if (project === undefined || id === undefined) return rejectFiles(args, io);
   refuseBesideId(args, 'an id');
   const reason = requiredFlag(args, 'reason');
-  return rejectChange(await changeById(id, project), reason);
+  return rejectChange(await changeById(id, project, 'waiting'), reason);
 }
 
 async function rejectFiles(args: Args, io: Io): Promise<ExitCode> {

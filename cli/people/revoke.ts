@@ -10,26 +10,31 @@ import { type Args, type Command, onlyArgument } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { readChange } from '../server/changes.ts';
 import { hasServer } from '../server/find.ts';
+import {
+  asksFirst,
+  preferringServer,
+  projectContext,
+  type SigningContext,
+  withEnvironment,
+  withServer,
+} from './context.ts';
 import { fetchChange, requestText } from './ids/change.ts';
 import { findById, idArgument, type NamedChange, type NamedStatement, unknownId } from './ids/find.ts';
-import { reportChange } from './ids/progress.ts';
+import { progressText } from './ids/progress.ts';
 import { hintToPublish } from './orders/effect.ts';
 import { namesSet, setNamed } from './orders/named.ts';
 import { revokeSet } from './orders/revoke_set.ts';
 import { namesSigner } from './signer.ts';
 import {
-  asksFirst,
   draftOptions,
-  preferringServer,
-  projectContext,
   readVerifiedStatement,
-  type SigningContext,
   STATEMENT_FLAGS,
+  type StoredStatement,
   signAndStore,
   statementText,
   storedLabel,
-  withEnvironment,
 } from './signing.ts';
 
 export const revoke: Command = {
@@ -65,12 +70,26 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   }
   const context = preferringServer(withEnvironment(project));
   if (namesSet(path)) return revokeSet(setNamed(path, context), context);
-  return revokeStatement(await readVerifiedStatement(path, context), [readSource(path)], context);
+  await revokeStatement(await readVerifiedStatement(path, context), [readSource(path)], context);
+  return 0;
 }
 
 async function revokeNamed(named: NamedChange | NamedStatement): Promise<ExitCode> {
   const { context, files } = named;
-  if ('statement' in named) return revokeStatement(named.statement, files, context);
+  if ('statement' in named) {
+    const { statement, changes } = named;
+    const stored = await revokeStatement(statement, files, context);
+    const about = changes.find(({ set }) => set === statement.statement.subject[0]?.digest.sha256);
+    if (stored.isSent && about !== undefined)
+      context.io.out(
+        progressText(
+          await withServer(context, (server) =>
+            readChange(server, about.set, { environment: about.environment }),
+          ),
+        ),
+      );
+    return 0;
+  }
   const fetched = await fetchChange(named);
   context.io.out(requestText(fetched, named.change));
   return revokeSet({ digest: fetched.set }, context);
@@ -81,7 +100,7 @@ async function revokeStatement(
   target: AnySignedStatement,
   files: readonly { readonly bytes: Uint8Array }[],
   context: SigningContext,
-): Promise<ExitCode> {
+): Promise<StoredStatement> {
   const { args, io } = context;
   if (target.kind === 'set-revocation')
     throw new UsageError(
@@ -103,7 +122,6 @@ async function revokeStatement(
   io.out(
     `${storedLabel(stored)}: ${oneLine(`${stored.signed.person} revokes ${what}`)}, sha256:${target.id}\n`,
   );
-  reportChange(stored, io);
   hintToPublish(stored, context);
-  return 0;
+  return stored;
 }

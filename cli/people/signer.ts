@@ -14,8 +14,8 @@ import { requiredFlag } from '../flags/values.ts';
 import { hasServer, settingsFor } from '../server/find.ts';
 import { openKey, signEnvelope, signWithKey } from '../sign/key.ts';
 import { findSshSigner, signSshEnvelope, sshKeyIn } from '../sign/ssh.ts';
+import type { SigningContext } from './context.ts';
 import { logIn, loginToken } from './login.ts';
-import type { SigningContext } from './signing.ts';
 
 export interface StatementSigner {
   /** Undefined if the person is known only after signing. */

@@ -12,19 +12,21 @@ import { type Args, type Command, onlyArgument } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import {
+  optionalProject,
+  preferringServer,
+  type SigningContext,
+  shortId,
+  signingContext,
+} from './context.ts';
 import { changeById, idArgument } from './ids/find.ts';
 import { findingToWaive } from './ids/finding.ts';
 import {
   draftOptions,
-  optionalProject,
   parseEndTime,
-  preferringServer,
-  type SigningContext,
   STATEMENT_FLAGS,
-  shortId,
   shown,
   signAndStore,
-  signingContext,
   storedArguments,
   storedLabel,
 } from './signing.ts';
@@ -91,7 +93,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `unexpected argument ${JSON.stringify(more)}`,
       'countersign waive ID [RULE] --reason TEXT',
     );
-  const named = await changeById(id, project);
+  const named = await changeById(id, project, 'denied');
   const { rule, object, severity, ticket } = await findingToWaive(named, wanted);
   // With a limit of 0 days, the draft says that such a finding can never be waived.
   const days = Math.min(DEFAULT_DAYS, mostDays(severity, project.found.project.waivers?.longestDays)) || 1;

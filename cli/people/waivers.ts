@@ -13,7 +13,8 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { formatOf } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import { gatherStatements, READING_FLAGS, signingContext } from './signing.ts';
+import { gatherStatements, signingContext } from './context.ts';
+import { READING_FLAGS } from './signing.ts';
 
 const SOON_MS = 14 * 86_400_000;
 
@@ -70,13 +71,13 @@ export function countUses(ids: readonly string[]): UseCounts {
 export async function listWaivers(
   args: Args,
   io: Io,
-  usesOf: (requested: readonly WaiverSince[]) => Promise<UseCounts | undefined>,
+  usesOf: (requested: readonly WaiverSince[], environment: string) => Promise<UseCounts | undefined>,
 ): Promise<ExitCode> {
   const format = formatOf(args, ['text', 'json']);
   const context = { ...signingContext(args, io), prefersServer: true };
   const { standing, signed, notes } = await gatherStatements(context);
   const { longestDays } = standing;
-  const uses = await usesOf(waiversWithStart(standing.waivers, signed));
+  const uses = await usesOf(waiversWithStart(standing.waivers, signed), context.environment.name);
   const listed = [...standing.waivers]
     .sort((a, b) => Date.parse(a.expires) - Date.parse(b.expires) || (a.id < b.id ? -1 : 1))
     .map((waiver) => listedOf(waiver, { uses, longestDays, now: io.now() }));

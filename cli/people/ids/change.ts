@@ -15,8 +15,9 @@ import { noticeLines } from '../../output/text/notices.ts';
 import { readApplication, readChange, readContent } from '../../server/changes.ts';
 import { type VerifiedContent, verifiedContent } from '../../server/content.ts';
 import type { Server } from '../../server/server.ts';
+import { type SigningContext, shortId, withServer } from '../context.ts';
 import { differenceText, objectName } from '../sets/change_text.ts';
-import { type SigningContext, shortId, shown, withServer } from '../signing.ts';
+import { shown } from '../signing.ts';
 import type { NamedChange } from './find.ts';
 
 export interface FetchedChange extends VerifiedContent {
@@ -27,31 +28,34 @@ export interface FetchedChange extends VerifiedContent {
   readonly running: VerifiedContent | string | undefined;
 }
 
+export const fetchChange = (named: NamedChange): Promise<FetchedChange> =>
+  withServer(named.context, (server) => verifiedChange(server, named));
+
 /** @throws {AttestError} SERVER_*, also if the objects are not those of the id */
-export const fetchChange = ({ change, context }: NamedChange): Promise<FetchedChange> =>
-  withServer(context, async (server) => {
-    const environment = context.environment.name;
-    const content = await readContent(server, change);
-    const verified = verifiedContent(content, { trust: server.trust, environment, now: context.io.now() });
-    if (verified.set !== change.set)
-      throw new AttestError(
-        'SERVER_ANSWER',
-        `the server shows other objects behind the id ${shortId(change.set)}: their digest is sha256:${verified.set}`,
-        {
-          hint: 'nothing was signed: tell the people who run the server',
-        },
-      );
-    const { set, findings } = verified.predicate;
-    const needsMessages = findings.some((one) => !isApprovalRule(one.rule) && !isSetNotice(one));
-    return {
-      ...verified,
-      outline: outlineOf(objectsOf(set, () => content.listing)),
-      messages: needsMessages
-        ? (await readChange(server, change.set, { environment })).decision.findings
-        : [],
-      running: await runningBeside(verified, server, context),
-    };
-  });
+export async function verifiedChange(
+  server: Server,
+  { change, context }: NamedChange,
+): Promise<FetchedChange> {
+  const environment = context.environment.name;
+  const content = await readContent(server, change);
+  const verified = verifiedContent(content, { trust: server.trust, environment, now: context.io.now() });
+  if (verified.set !== change.set)
+    throw new AttestError(
+      'SERVER_ANSWER',
+      `the server shows other objects behind the id ${shortId(change.set)}: their digest is sha256:${verified.set}`,
+      {
+        hint: 'nothing was signed: tell the people who run the server',
+      },
+    );
+  const { set, findings } = verified.predicate;
+  const needsMessages = findings.some((one) => !isApprovalRule(one.rule) && !isSetNotice(one));
+  return {
+    ...verified,
+    outline: outlineOf(objectsOf(set, () => content.listing)),
+    messages: needsMessages ? (await readChange(server, change.set, { environment })).decision.findings : [],
+    running: await runningBeside(verified, server, context),
+  };
+}
 
 async function runningBeside(
   { heading }: VerifiedContent,

@@ -10,7 +10,7 @@ import type {
 } from '../../../engine/approvals/index.ts';
 import { environmentNamed } from '../../../engine/config/project.ts';
 import { serverFor } from '../../../engine/config/server.ts';
-import { type ChangeSummary, ID_DIGITS } from '../../../engine/delivery/request/view.ts';
+import { type ChangeState, type ChangeSummary, ID_DIGITS } from '../../../engine/delivery/request/view.ts';
 import { UsageError } from '../../exit.ts';
 import { listChanges, readChange } from '../../server/changes.ts';
 import { hasServer } from '../../server/find.ts';
@@ -20,7 +20,7 @@ import {
   type SigningContext,
   serverFiles,
   withServer,
-} from '../signing.ts';
+} from '../context.ts';
 
 /** The changes and the verified statements that a server has for one environment. */
 export interface EnvironmentContent extends GatheredStatements {
@@ -115,10 +115,15 @@ async function readServer(contexts: readonly SigningContext[]): Promise<readonly
   });
 }
 
-/** The change or statement whose digest begins with these digits; undefined if there is none. @throws {UsageError} if there are several */
+/**
+ * The change or statement whose digest begins with these digits; undefined if there is none.
+ * @param state chooses among environments that have the very same change
+ * @throws {UsageError} if the id is ambiguous
+ */
 export async function findById(
   digits: string,
   project: ProjectContext,
+  state?: ChangeState,
 ): Promise<NamedChange | NamedStatement | undefined> {
   const { all } = await readServers(project);
   const listed = all.flatMap((content) => [
@@ -134,9 +139,12 @@ export async function findById(
   const [only, second] = matches;
   if (second === undefined) return only;
   const digests = matches.map((one) => ('change' in one ? one.change.set : one.statement.id));
+  const isOne = new Set(digests).size === 1;
+  const fitting = matches.filter((one) => 'change' in one && one.change.state === state);
+  if (isOne && fitting.length === 1) return fitting[0];
   throw new UsageError(
     `id ${digits} is ambiguous: it fits ${matches.map(({ context }, index) => `${digests[index]} in ${context.environment.name}`).join(' and ')}`,
-    new Set(digests).size === 1 ? 'choose one with --env NAME' : 'give more digits',
+    isOne ? 'choose one with --env NAME' : 'give more digits',
   );
 }
 
@@ -163,8 +171,9 @@ async function olderChanges(
 export async function namedById(
   digits: string,
   project: ProjectContext,
+  state?: ChangeState,
 ): Promise<NamedChange | NamedStatement> {
-  const named = await findById(digits, project);
+  const named = await findById(digits, project, state);
   if (named !== undefined) return named;
   throw unknownId(digits);
 }
@@ -176,8 +185,12 @@ export const unknownId = (digits: string): UsageError =>
   );
 
 /** As `findById`, for the id of a change. @throws {UsageError} */
-export async function changeById(digits: string, project: ProjectContext): Promise<NamedChange> {
-  const named = await namedById(digits, project);
+export async function changeById(
+  digits: string,
+  project: ProjectContext,
+  state: ChangeState,
+): Promise<NamedChange> {
+  const named = await namedById(digits, project, state);
   if ('change' in named) return named;
   throw new UsageError(
     `${digits} must be the id of a change, but its kind is ${named.statement.kind}`,

@@ -6,7 +6,7 @@ import { isWaivable } from '../../../engine/approvals/index.ts';
 import { SEVERITIES } from '../../../engine/evaluate/decide/finding.ts';
 import type { RecordedFinding } from '../../../engine/record/predicate.ts';
 import { UsageError } from '../../exit.ts';
-import { shortId } from '../signing.ts';
+import { shortId } from '../context.ts';
 import { fetchChange, requestText } from './change.ts';
 import type { NamedChange } from './find.ts';
 

@@ -3,7 +3,8 @@
 import { oneLine } from '../../../base/escape/log.ts';
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
 import type { Io } from '../../io.ts';
-import { type StoredStatement, shortId } from '../signing.ts';
+import { shortId } from '../context.ts';
+import type { StoredStatement } from '../signing.ts';
 
 /** The state of a change after a signature: who is still missing and what they run, or that it is released. */
 export function progressText({ set, state, note, approvals }: ChangeSummary): string {

@@ -6,9 +6,10 @@ import { isAmong, type Person } from '../../../engine/config/people.ts';
 import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
 import { approvalDraft, rejectionDraft } from '../../../project/people/drafts.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
+import { type SigningContext, shortId } from '../context.ts';
 import { roleFor } from '../sets/shown.ts';
 import { openStatementSigner } from '../signer.ts';
-import { draftOptions, type SigningContext, shortId, signAndStore, storedLabel } from '../signing.ts';
+import { draftOptions, signAndStore, storedLabel } from '../signing.ts';
 import { changeText, fetchChange } from './change.ts';
 import type { NamedChange } from './find.ts';
 import { progressText, reportChange } from './progress.ts';
@@ -57,7 +58,7 @@ export async function approveChange(
     policiesDigest: predicate.policiesDigest?.sha256,
   };
   const question = `approve change ${id} of ${predicate.requester?.id ?? 'an unknown requester'} for ${context.environment.name}`;
-  const draft = approvalDraft({ ...parts, ...extras }, draftOptions(context));
+  const draft = () => approvalDraft({ ...parts, ...extras }, draftOptions(context));
   const stored = await signAndStore(draft, context, { signer, checkSigner, question });
   io.out(`${storedLabel(stored)}: ${oneLine(stored.signed.person)} approves change ${id}\n`);
   reportChange(stored, io);
@@ -70,10 +71,8 @@ export async function rejectChange(named: NamedChange, reason: string): Promise<
   context.io.out(changeText(fetched, named));
   const { set, outline } = fetched;
   const signer = await openStatementSigner(context);
-  const draft = rejectionDraft(
-    { set, outline, role: roleOf(signer.person, named, true), reason },
-    draftOptions(context),
-  );
+  const role = roleOf(signer.person, named, true);
+  const draft = () => rejectionDraft({ set, outline, role, reason }, draftOptions(context));
   const question = `reject change ${shortId(set)} for ${context.environment.name}`;
   const stored = await signAndStore(draft, context, { signer, question });
   context.io.out(

@@ -7,9 +7,10 @@ import { weakens } from '../../../engine/approvals/lock.ts';
 import { isAmong, type Person } from '../../../engine/config/people.ts';
 import type { ExitCode } from '../../exit.ts';
 import { formatOf } from '../../flags/values.ts';
+import { type ProjectContext, shortId } from '../context.ts';
 import { objectName } from '../sets/change_text.ts';
 import { openStatementSigner } from '../signer.ts';
-import { type ProjectContext, shortId, shown } from '../signing.ts';
+import { shown } from '../signing.ts';
 import { type EnvironmentContent, readServers } from './find.ts';
 
 /** One thing that waits for a signature. */

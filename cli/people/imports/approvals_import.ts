@@ -20,16 +20,10 @@ import { type ExitCode, UsageError } from '../../exit.ts';
 import { PASSWORD_FLAG } from '../../flags/signing.ts';
 import { requiredFlag } from '../../flags/values.ts';
 import type { Io } from '../../io.ts';
+import { type SigningContext, signingContext } from '../context.ts';
 import { type ShownSet, setOfManifests, setOfRecord } from '../sets/set.ts';
 import { kindOfFile } from '../sets/shown.ts';
-import {
-  parseEndTime,
-  type SigningContext,
-  STATEMENT_FLAGS,
-  shown,
-  signAndStore,
-  signingContext,
-} from '../signing.ts';
+import { parseEndTime, STATEMENT_FLAGS, shown, signAndStore } from '../signing.ts';
 import { FORGE_FLAGS, type ForgeChange, fetchForgeApprovals, forgeChangeFromFlags } from './forge.ts';
 
 export const approvalsImport: Command = {

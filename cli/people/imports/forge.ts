@@ -18,7 +18,7 @@ import type { Args, Flags } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
 import { readTokenFile } from '../../inputs/tokens.ts';
 import type { Io } from '../../io.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
 
 const WAYS = ['merge-request', 'pull-request', 'deployment', 'run'] as const satisfies readonly ForgeVia[];
 /** The flags that come after `own` in `WAYS`, so that each pair of them is declared as exclusive once. */

@@ -5,7 +5,9 @@
 import { oneLine } from '../../../base/escape/log.ts';
 import { isProtected } from '../../../engine/config/delivery.ts';
 import { UsageError } from '../../exit.ts';
-import type { SigningContext, StoredStatement } from '../signing.ts';
+import { hasServer } from '../../server/find.ts';
+import type { SigningContext } from '../context.ts';
+import type { StoredStatement } from '../signing.ts';
 
 /** @throws {UsageError} if the environment requires no record, because nothing reads the statement there */
 export function refuseUnprotected({ environment }: SigningContext, what: string): void {
@@ -23,5 +25,8 @@ export function hintToPublish(
 ): void {
   const [source] = found.project.recordSources ?? [];
   if (isSent || !isProtected(environment) || source === undefined) return;
-  io.err(`hint: the webhook must read it: countersign publish ${oneLine(file)}\n`);
+  const when = hasServer(found.project, environment)
+    ? 'it takes effect when the server has it'
+    : 'the webhook must read it';
+  io.err(`hint: ${when}: countersign publish ${oneLine(file)}\n`);
 }

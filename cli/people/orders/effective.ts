@@ -8,7 +8,7 @@ import { trustOf as projectTrust } from '../../../project/people/standing.ts';
 import { UsageError } from '../../exit.ts';
 import { withReader } from '../../ledger/reading.ts';
 import { trustFromFileOrProject } from '../../verify/record.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
 import type { NamedSet } from './named.ts';
 
 /**

@@ -9,7 +9,7 @@ import { isChangeArchive, readChange } from '../../../project/changes/read.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { trustOf } from '../../../project/people/standing.ts';
 import { UsageError } from '../../exit.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
 
 /** The set that a statement is about. Digests are SHA-256 in hex. */
 export interface NamedSet {

@@ -9,7 +9,8 @@ import { ClusterError } from '../../../kube/error.ts';
 import type { Args } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
 import { kubeconfigOptions } from '../../flags/kubeconfig.ts';
-import { parseEndTime, readVerifiedStatement, type SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
+import { parseEndTime, readVerifiedStatement } from '../signing.ts';
 import { effectiveIn } from './effective.ts';
 import { approvedSetNamed, type NamedSet, namesSet } from './named.ts';
 

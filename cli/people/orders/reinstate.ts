@@ -14,20 +14,16 @@ import type { Args, Command } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { POSTGRES_FLAG } from '../../flags/ledger.ts';
 import type { Io } from '../../io.ts';
-import { idArgument, namedById } from '../ids/find.ts';
-import { namesSigner } from '../signer.ts';
 import {
   asksFirst,
   gatherStatements,
   projectContext,
   type SigningContext,
-  STATEMENT_FLAGS,
-  shown,
-  signAndStore,
-  storedArguments,
-  storedLabel,
   withEnvironment,
-} from '../signing.ts';
+} from '../context.ts';
+import { idArgument, namedById } from '../ids/find.ts';
+import { namesSigner } from '../signer.ts';
+import { STATEMENT_FLAGS, shown, signAndStore, storedArguments, storedLabel } from '../signing.ts';
 import { hintToPublish, refuseUnprotected } from './effect.ts';
 import { namedSetLine, setSubject } from './named.ts';
 import { type ReinstatementProposal, reinstatementProposal } from './proposal.ts';

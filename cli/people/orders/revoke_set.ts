@@ -4,7 +4,8 @@ import { oneLine } from '../../../base/escape/log.ts';
 import { setRevocationDraft } from '../../../project/people/drafts.ts';
 import type { ExitCode } from '../../exit.ts';
 import { requiredFlag } from '../../flags/values.ts';
-import { draftOptions, type SigningContext, shortId, shown, signAndStore, storedLabel } from '../signing.ts';
+import { type SigningContext, shortId } from '../context.ts';
+import { draftOptions, shown, signAndStore, storedLabel } from '../signing.ts';
 import { hintToPublish } from './effect.ts';
 import { type NamedSet, namedSetLine } from './named.ts';
 

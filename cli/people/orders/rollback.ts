@@ -6,7 +6,8 @@ import { startSeconds } from '../../../engine/config/project.ts';
 import { type Args, type Command, onlyArgument } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
-import { STATEMENT_FLAGS, shown, signAndStore, signingContext, storedLabel } from '../signing.ts';
+import { signingContext } from '../context.ts';
+import { STATEMENT_FLAGS, shown, signAndStore, storedLabel } from '../signing.ts';
 import { hintToPublish, refuseUnprotected } from './effect.ts';
 import { approvedSetNamed, namedSetLine, setSubject } from './named.ts';
 
@@ -59,6 +60,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   io.out(
     `${storedLabel(stored)}: ${oneLine(stored.signed.person)} allows ${shown(environment.name)} to return to this set, until ${until}\n${namedSetLine(set)}`,
   );
+  if (stored.isSent) io.out('next: a deliverer applies the objects of this set\n');
   hintToPublish(stored, context);
   return 0;
 }

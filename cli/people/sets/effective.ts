@@ -26,7 +26,7 @@ import { isRevoked } from '../../../reports/ledger/revoked.ts';
 import { ledgerFromFlags } from '../../ledger/locate.ts';
 import { withSearch } from '../../ledger/reading.ts';
 import { trustFromFlags } from '../../ledger/trust.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
 
 /** An earlier state that a set is compared with. */
 export interface EarlierSet {

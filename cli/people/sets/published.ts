@@ -9,7 +9,7 @@ import { EngineError } from '../../../engine/index.ts';
 import { unpackChange } from '../../../project/changes/read.ts';
 import { folderStore } from '../../../project/changes/stores/folder.ts';
 import { verifyChange } from '../../../project/changes/verify.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
 import type { EarlierSet } from './effective.ts';
 
 /** The newest valid change bundle that has one of these objects. Undefined if there is none. */

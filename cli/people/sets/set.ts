@@ -20,7 +20,7 @@ import { trustOf } from '../../../project/people/standing.ts';
 import { countKinds, inReviewOrder, STATES, type StatedObject } from '../../../reports/html/report/kinds.ts';
 import { UsageError } from '../../exit.ts';
 import { noticeLines } from '../../output/text/notices.ts';
-import type { SigningContext } from '../signing.ts';
+import type { SigningContext } from '../context.ts';
 import { differences } from './differences.ts';
 import { type EarlierSet, storedObjectsById } from './effective.ts';
 import { namedVersion } from './version.ts';
