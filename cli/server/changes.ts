@@ -114,7 +114,7 @@ export async function readStatements(server: Server, environment: string): Promi
 }
 
 async function call<T>(
-  server: Server,
+  server: Pick<Server, 'call'>,
   request: ServerRequest,
   isExpected: (value: unknown) => value is T,
 ): Promise<T> {

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The web UI of two replicas over one ledger in PostgreSQL, with a real login provider.
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { requestChange } from '../../cli/server/changes.ts';
+import { openConnection } from '../../cli/server/connection.ts';
+import type { ChangeView } from '../../engine/delivery/request/view.ts';
+import { readDocuments } from '../../engine/manifest/index.ts';
+import { listSet } from '../../engine/record/set.ts';
+import { openYamlReader } from '../../engine/toolchain/yaml.ts';
+import { findInstallation } from '../../project/installation.ts';
 import { ISSUER as JOBS } from '../attest/tokens/provider.ts';
 import { type Running, remove, type Shop, serve, shopOf } from '../cli/remote/shop.ts';
 import { countersign, type Outcome } from '../cli/world.ts';
@@ -41,9 +48,10 @@ beforeAll(async () => {
   if (!HAS_POSTGRES) return;
   [database, provider] = [await startServer(), await startProvider({ accounts: { bob: {} } })];
   shop = await shopOf(
-    ', approvals: [{role: security, count: 1, from: [bob]}]',
+    `, approvals: [{role: security, count: 1, from: [bob]}]}
+  - {name: live, tier: production, namespaces: [live], require: [policy, record], deployers: [alice], approvals: [{role: security, count: 1, from: [bob]}]`,
     `  - {name: work, issuer: '${ISSUER}', audience: ${CLIENT_ID}, kind: generic, jwks: {file: login.json}}
-login: {issuer: work, discovery: '${provider.discovery}', uses: [approval], environments: [production]}
+login: {issuer: work, discovery: '${provider.discovery}', uses: [approval], environments: [production, live]}
 people:
   - {name: alice, identities: [{issuer: '${JOBS}', subject: '1'}]}
   - {name: bob, identities: [{issuer: '${ISSUER}', subject: bob}]}
@@ -53,6 +61,10 @@ recordSources: [{ledger: own}]
   shop.put('server/login.json', provider.jwks);
   await countersign(['init', shop.path('keys')]);
   const ledger = await database.database();
+  // The first start makes the ledger, which the Project must trust before the server accepts its own change bundles.
+  await (await startReplica('first', ledger)).stop();
+  const { keys, logs } = JSON.parse(readFileSync(shop.path('first/trust.json'), 'utf8'));
+  appendFileSync(shop.path('server/countersign.yaml'), `trust: ${JSON.stringify({ keys, logs })}\n`);
   first = await startReplica('first', ledger);
   mkdirSync(shop.path('second'), { mode: 0o700 });
   copyFileSync(shop.path('first/ledger.key'), shop.path('second/ledger.key'));
@@ -69,6 +81,34 @@ async function check({ url, ca }: Replica): Promise<Outcome> {
   const job = ['check', shop.path('job/web.yaml'), '--env', 'production', '--id-token', 'ID_TOKEN'];
   const server = ['--server', url, '--server-ca', ca, '--unverified'];
   return countersign([...job, ...server], { env: await shop.token(), now });
+}
+
+/** Requests a ConfigMap as `deploy` does. */
+async function request({ url, ca }: Replica, colour: string): Promise<ChangeView> {
+  const bytes = Buffer.from(
+    `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web, namespace: live}\ndata: {colour: ${colour}}\n`,
+  );
+  const documents = readDocuments(
+    [{ name: 'web.yaml', bytes }],
+    openYamlReader(findInstallation().toolchain),
+  );
+  const body = {
+    ...{
+      apiVersion: 'countersign.dev/v1alpha1',
+      kind: 'CheckRequest',
+      application: 'web',
+      reason: 'A new colour',
+    },
+    ...{
+      setDigest: listSet(documents, false).digest,
+      files: [{ name: 'web.yaml', content: bytes.toString('base64') }],
+    },
+  };
+  const connection = openConnection({ url: new URL(url), ca: readFileSync(ca, 'utf8'), hint: '' });
+  const bearer = `Bearer ${(await shop.token()).ID_TOKEN}`;
+  return requestChange({ call: (one) => connection.send(one, bearer) }, 'live', body).finally(
+    connection.close,
+  );
 }
 
 /** The HTTP status, the status of the decision and the next step, as a job gets them. */
@@ -109,6 +149,24 @@ suite('the web UI of replicas that share a ledger in PostgreSQL', () => {
     await pollUntil('200 pending check-again', first, id);
     expect((await check(first)).exit).toBe(0);
     expect([await poll(first, id), await poll(second, id)]).toEqual(['200 allow apply', '200 allow apply']);
+  });
+
+  it('shows on one replica what was requested on the other, and releases it after an approval in the browser', async () => {
+    const [older, newer] = [await request(first, 'one'), await request(first, 'two')];
+    const pathOf = ({ page = '' }: ChangeView): string => new URL(page).pathname;
+    const shows = async (view: ChangeView, text: string): Promise<string> => {
+      const read = async () => (await bob.get(pathOf(view))).text;
+      for (let tries = 0; tries < 150 && !(await read()).includes(text); tries++) await sleep(200);
+      expect(await read()).toContain(text);
+      return read();
+    };
+    expect(pathOf(newer)).toBe(`/ui/changes/live/${newer.set.slice(0, 12)}`);
+    expect(await shows(older, 'A newer request has superseded it')).not.toContain('value="approve"');
+    expect(await shows(newer, `countersign approve ${newer.set.slice(0, 12)}`)).toMatch(
+      /A new colour.*colour: two/s,
+    );
+    expect(await approve(bob, `/ui/changes/live/${newer.set}`)).toContain('Your approval is signed');
+    expect(await shows(newer, 'is released in live')).not.toMatch(/check again|new check/i);
   });
 
   it('serves every other page and list', async () => {

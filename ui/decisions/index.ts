@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section of the web UI about decisions. `decisionsSection` returns its routes: the list (list.ts, columns.ts), the page of one
-// decision, and `/v1/decisions/{id}` (api.ts). Lists come from the index, a SQLite copy of the ledger's facts that checks no signatures.
+// decision, and `/v1/decisions/{id}` (api.ts, messages.ts). Lists come from the index, a SQLite copy of the ledger's facts that checks no signatures.
 // - allows.ts therefore verifies each allow in a list: `verifiedTable` returns the table that may be shown.
 // - lookup.ts finds a record. `proverFor` opens a verifier, and `readAndVerify` reads one record with it. `isCaughtUp` waits briefly for
 //   the index to reach the end of the ledger. `isCounted` says without waiting whether the index is close enough for counts.
@@ -16,6 +16,7 @@ export {
   findDecision,
   isCaughtUp,
   isCounted,
+  isFreshId,
   proverFor,
   readAndVerify,
   type VerifiedDecision,

@@ -23,6 +23,33 @@ paths:
         '403': {$ref: '#/components/responses/Refused'}
         '404': {$ref: '#/components/responses/Refused'}
         '503': {$ref: '#/components/responses/Refused'}
+  /v1/decisions/{id}/findings:
+    get:
+      operationId: getFindings
+      summary: Returns the messages of a decision's findings
+      description: A record holds no messages, so the server evaluates the stored inputs again. Secret values are hidden.
+      parameters:
+        - {name: id, in: path, required: true, description: The id of the decision., schema: {type: string}}
+      responses:
+        '200':
+          description: The messages, as far as they could be found.
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [entry, findings]
+                properties:
+                  entry: {type: integer, description: The number of the record in the ledger.}
+                  findings:
+                    type: array
+                    description: In the order of the record's findings.
+                    items: {type: object, additionalProperties: false, properties: {message: {type: string}, remedy: {type: string}}}
+                  lack: {type: string, description: Why messages are missing.}
+        '401': {$ref: '#/components/responses/Refused'}
+        '403': {$ref: '#/components/responses/Refused'}
+        '404': {$ref: '#/components/responses/Refused'}
+        '503': {$ref: '#/components/responses/Refused'}
 components:
   schemas:
     DecisionStatus:

@@ -5,6 +5,7 @@ import type { Section, Site } from '../site/index.ts';
 import { decisionApi } from './api.ts';
 import { download } from './downloads.ts';
 import { listPage } from './list.ts';
+import { findingsApi } from './messages.ts';
 import { recordedDecisionPage } from './page.ts';
 import { type ExplainThread, openExplainThread } from './view.ts';
 
@@ -29,6 +30,11 @@ export function decisionsSection(site: Site, explaining: ExplainThread = openExp
       },
       { method: 'GET', path: '/ui/decisions/:id/:file', handle: (visit) => download(site, visit) },
       { method: 'GET', path: '/v1/decisions/:id', handle: (visit) => decisionApi(site, visit) },
+      {
+        method: 'GET',
+        path: '/v1/decisions/:id/findings',
+        handle: (visit) => findingsApi(site, visit, explaining),
+      },
     ],
     close: () => explaining.close(),
   };

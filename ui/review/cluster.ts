@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What happens to a change in the cluster: the webhook's denials, drift, and its workloads.
+// What happens to a change in the cluster: the webhook's denials, objects that have not arrived, drift, and its workloads.
 import {
   capitalised,
   html,
@@ -25,9 +25,30 @@ export const clusterSections = async (site: Site, change: Change, detail: Change
   ['released', 'refused', 'applying', 'expired'].includes(change.stage)
     ? denialsSection(site, change, detail)
     : undefined,
+  arrivalSection(detail),
   await changeDriftSection(site, change),
   await workloadsSection(site, change, detail),
 ];
+
+/** The objects that the webhook reports as missing, left over, unready or unconfirmed. */
+function arrivalSection({ missing, extra, unreadable, unready, unconfirmed }: ChangeDetail): Part {
+  const lost = (id: string): Part =>
+    unreadable.includes(id)
+      ? mark('error', 'the server may not read it: run countersign doctor')
+      : mark('warn', 'did not arrive as approved');
+  const items = [
+    ...missing.map((id) => html`<li>${objectText(id)} ${lost(id)}</li>`),
+    ...extra.map((id) => html`<li>${objectText(id)} ${mark('warn', 'should be gone')}</li>`),
+    ...unready.map((id) => html`<li>${objectText(id)} ${mark('waits', 'not ready')}</li>`),
+    ...unconfirmed.map((id) => html`<li>${objectText(id)} <small>unconfirmed: not read back</small></li>`),
+  ];
+  if (items.length === 0) return undefined;
+  return section(
+    `The webhook reports ${plural(items.length, 'object')}`,
+    'This is its latest statement about the change.',
+    html`<ul class="deploy-list">${items}</ul>`,
+  );
+}
 
 /** The objects whose latest admission since the first check was a denial. The request may be somebody else's, so the table names the user. */
 function denialsSection(

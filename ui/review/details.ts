@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The parts of the page of a change that are folded away: its history, its objects with their digests, and the proof of its check.
+// The parts of the page of a change that are folded away: its people and history, and the digests and the proof of its check.
 import {
   capitalised,
   fold,
@@ -24,22 +24,12 @@ import {
   rulesSection,
   verdictTextOf,
 } from '../decisions/index.ts';
-import {
-  ADDRESSES,
-  type Change,
-  type ChangeDetail,
-  type ChangeStep,
-  type IndexedRecord,
-  type Site,
-  type Visit,
-} from '../site/index.ts';
-import { contentSections } from './objects.ts';
+import { ADDRESSES, type Change, type ChangeStep, type IndexedRecord, type Site } from '../site/index.ts';
 
 const MOST_CHECKS = 10;
 
 interface Details {
   readonly change: Change;
-  readonly detail: ChangeDetail;
   /** Undefined if the record is not in this ledger. */
   readonly check: DecisionView | undefined;
   readonly findings: ReturnType<typeof findingsOf>;
@@ -48,14 +38,10 @@ interface Details {
 
 export async function detailsPart(
   view: RecordView,
-  visit: Visit,
-  { change, detail, check, findings, answers }: Details,
+  { change, check, findings, answers }: Details,
 ): Promise<Part> {
-  const folded = (title: string, content: Part, isOpen = false): Part =>
-    fold(html`<span><b>${title}</b></span>`, content, isOpen);
+  const folded = (title: string, content: Part): Part => fold(html`<span><b>${title}</b></span>`, content);
   const words = check && verdictTextOf(check);
-  // Objects that have not arrived are no detail.
-  const isUnfinished = [detail.missing, detail.extra, detail.unready].some((ids) => ids.length > 0);
   return html`<div class="folds review-more">${[
     folded('People and history', [
       change.successor === undefined ? approversSection(change.approvals, view.visitor) : undefined,
@@ -69,11 +55,6 @@ export async function detailsPart(
       historySection(change),
       checksSection(view.site, change),
     ]),
-    folded(
-      'Objects, images and digests',
-      contentSections(change, detail, visit),
-      isUnfinished || visit.query.has('objects'),
-    ),
     folded('Rules, evidence and proof', [
       words &&
         section(
@@ -83,7 +64,9 @@ export async function detailsPart(
         ),
       check?.proof.fault === undefined ? rulesSection(view, findings) : undefined,
       evidenceSection(view),
-      check && (await proofSection(check)),
+      check
+        ? await proofSection(check)
+        : section('The set', 'Its digest covers all objects.', html`<code>sha256:${change.set}</code>`),
     ]),
   ]}</div>`;
 }

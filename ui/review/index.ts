@@ -2,14 +2,14 @@
 // The one page of a change, on which people read, approve and follow it.
 // - address.ts finds the change that an id names, and redirects the addresses of earlier releases. page.ts assembles the page.
 // - head.ts says who asks and why, with the links of links.ts. risks.ts has the findings. The forms come from ui/approvals.
-// - cluster.ts shows what happens to the change in the cluster. details.ts and objects.ts have the parts that are folded away.
+// - cluster.ts shows what happens to the change in the cluster. details.ts has the parts that are folded away.
 import { type ExplainThread, openExplainThread } from '../decisions/index.ts';
 import type { Route, Section, Site } from '../site/index.ts';
 import { atChange, redirectToChange } from './address.ts';
 import { changePage } from './page.ts';
 
 const STYLE = `
-.review-why { max-width: 46rem; padding-left: 1rem; border-left: 3px solid var(--pen); overflow-wrap: anywhere; }
+.review-why { padding-left: 1rem; border-left: 3px solid var(--pen); overflow-wrap: anywhere; }
 .review-why > p:first-child { font-size: 1.1875rem; } .review-links { display: flex; flex-wrap: wrap; gap: .25rem 1.5rem; margin-top: .375rem; }
 .review-calm { border-top: 1px solid var(--hair); border-bottom: 0; }
 .review-more { padding-block: 1rem 2rem; border-top: 1px solid var(--hair); } .review-more > details:first-child > summary { padding-top: .5625rem; }

@@ -25,7 +25,7 @@ function provedLinks({ place }: Site, decision: DecisionPredicate): Links {
   const [job] = (decision.evidence ?? []).flatMap((one) =>
     'token' in one && one.token.commit !== undefined ? [one] : [],
   );
-  const [, word, path = ''] = /^(project_path|repo):([^:]+):/.exec(job?.token.subject ?? '') ?? [];
+  const [, word, path = ''] = /^(project_path|repo):([^:]+)/.exec(job?.token.subject ?? '') ?? [];
   if (job === undefined || (word !== 'project_path' && word !== 'repo')) return {};
   const inputs = isLarge(decision.set) ? undefined : storedInputsOrReason(place.state, decision);
   const token =

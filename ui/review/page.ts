@@ -91,7 +91,7 @@ export async function changePage(
     section(capitalised(diffSummary(diff)), signedText(decision), diffPart(diff, address)),
     await clusterSections(site, change, detail),
     earlier === undefined ? answerSection(site, visitor, subject, answers) : undefined,
-    await detailsPart(view, visit, { change, detail, check, findings, answers }),
+    await detailsPart(view, { change, check, findings, answers }),
   ];
   const title = `${change.name} in ${change.environment}`;
   return {

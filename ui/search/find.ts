@@ -54,7 +54,8 @@ function rolesOf(site: Site, { scope }: Visitor): ReadonlyMap<string, string> {
 }
 
 const peopleOf = ({ requester, approvals: { roles, rejections } }: Change): readonly string[] => [
-  ...(requester === undefined ? [] : [requester]),
+  // A job is recorded as its issuer and subject, and is no person.
+  ...(requester === undefined || requester.startsWith('https:') ? [] : [requester]),
   ...[...roles.flatMap(({ given }) => given), ...rejections].map(({ person }) => person),
 ];
 

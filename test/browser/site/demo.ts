@@ -17,7 +17,7 @@ export async function checkDemo(browser: Browser, { check }: Tally, folder: stri
     countersign(example, 0, ...command.split(' ').slice(1));
   try {
     await check('demo: the commands that it prints work', async () => {
-      const commands = await demo.printed(/((?:^ {4}countersign .*\n)+)\nCtrl-C/m);
+      const commands = await demo.printed(/((?:^ {4}countersign .*\n)+)\nTo approve as bob/m);
       const outputs: string[] = [];
       for (const command of commands.trim().split(/\n */)) outputs.push(await tryOut(command));
       expectParts('their output', outputs.join(''), [

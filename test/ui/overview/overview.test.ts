@@ -297,7 +297,7 @@ describe('the overview page', () => {
   it('has one row for an application, with what runs and what waits, and one line for a healthy webhook', async () => {
     const reply = await visit(overviewSection({ ...site, changes }), '/ui?environment=production');
     expect(wordsOf(reply)).toContain(
-      'Application production shop 1.0 1.2 waits 2 h for bob or dave (security) 1.3 blocked It was denied. 1.1 not applied 1 environment',
+      'Application production shop 1.0 1.2 waits 2 h for bob or dave (security) 1.3 blocked 1.1 not applied 1 environment',
     );
     expect(wordsOf(reply)).toContain('production shop 1.1 by carol, 17 Dec 2026, 12:00 UTC');
     expect(bodyOf(reply)).toMatch(

@@ -44,7 +44,7 @@ export function answerSection(
   const others = html`<div class="folds">${revokePart(site, visitor, subject)}${breakGlassPart(site, visitor, subject)}</div>`;
   if (approvals.state === 'unneeded' || !isOpenForAnswers(subject))
     return section(
-      'Stop it',
+      'Further actions',
       approvals.state === 'unneeded'
         ? 'This environment requires no approvals.'
         : 'It no longer waits for an answer.',
@@ -107,7 +107,7 @@ function answerPart(
     noApproval && refusalPart(noRejection ?? noApproval),
     mine,
     noRejection ? undefined : [form, effect],
-    fold(html`<span><b>Answer on the command line</b></span>`, terminal, noApproval !== undefined),
+    fold(html`<span><b>Answer on the command line</b></span>`, terminal),
   ];
 }
 
@@ -130,7 +130,7 @@ function terminalPart(
         'KEY',
       ];
   const sentence = isRequested
-    ? html`In the folder of <code>countersign.yaml</code>, these commands show the change and sign with your SSH key:`
+    ? html`In the folder of <code>countersign.yaml</code>, these commands show the change, ask and sign:`
     : html`PATH stands for the manifests${hasListing ? html`, and <a href="#proof">the proof</a> offers set.txt` : undefined}. The command prints their set, which must be <code>sha256:${set}</code>.`;
   return html`<div><p>${sentence}</p>${command('approve', ...words)}${command('reject', ...words, '--reason', 'REASON')}</div>`;
 }

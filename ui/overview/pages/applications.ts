@@ -61,7 +61,7 @@ function versionsIn({ name: environment, changes }: EnvironmentState, now: Date)
         html`${mark('waits', `waits ${durationText(now.getTime() - Date.parse(one.since))}`)}<small>for ${needsText(one)}</small>`,
       ),
     ),
-    ...blocked.map((one) => version(one, html`${mark('deny', 'blocked')}<small>${one.note}</small>`)),
+    ...blocked.map((one) => version(one, mark('deny', 'blocked'))),
     ...unapplied
       .filter(({ stage }) => stage !== 'applying')
       .map((one) => version(one, mark('waits', 'not applied'))),

@@ -3,7 +3,7 @@
 // (times when changes could bypass the webhook). Paths, hosts and errors are shown only to administrators.
 
 import { messageOf } from '../../../base/error.ts';
-import { textAt } from '../../../base/json/fields.ts';
+import { listAt, textAt } from '../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { DAY_MS } from '../../../base/units.ts';
 import { DELIVERY_TYPES, environmentsIn } from '../../../engine/record/delivery.ts';
@@ -55,7 +55,12 @@ export async function overviewHealthOf(
   options: OverviewOptions,
   lost: string | undefined,
 ): Promise<Health> {
-  const checks = [...(await ofServer(site)), ...ofIndex(site, lost), ...(await ofCoverage(site, options))];
+  const checks = [
+    ...(await ofServer(site)),
+    ...ofIndex(site, lost),
+    ...(await ofCoverage(site, options)),
+    ...(await ofProject(site, options)),
+  ];
   return { state: worstOf(checks), checks: options.isAdministrator ? checks : withoutDetails(checks) };
 }
 
@@ -118,7 +123,7 @@ async function ofCoverage(
   { records, changes }: Site,
   { now }: OverviewOptions,
 ): Promise<readonly HealthCheck[]> {
-  const gap = lastGap(records, now.getTime() - 7 * DAY_MS);
+  const gap = lastOf('coverage-gap', records, now.getTime() - 7 * DAY_MS);
   if (gap === undefined) return [];
   const row = await records.row(gap.entry).catch(() => undefined);
   const statement: unknown = row && parseJsonBytes(row.payload);
@@ -141,11 +146,38 @@ async function ofCoverage(
   ];
 }
 
-/** Gaps share their kind with other statements, such as the signatures of reports, so the search may take several pages. */
-function lastGap(records: RecordIndex, from: number, before?: number): IndexedRecord | undefined {
+/** The changes of the Project in the last seven days. The latest one that concerns people or keys comes before any later one. */
+async function ofProject({ records }: Site, { now }: OverviewOptions): Promise<readonly HealthCheck[]> {
+  const before = (entry?: number) => lastOf('project', records, now.getTime() - 7 * DAY_MS, entry);
+  const checks: HealthCheck[] = [];
+  for (let found = before(); found !== undefined; found = before(found.entry)) {
+    const row = await records.row(found.entry).catch(() => undefined);
+    const statement: unknown = row && parseJsonBytes(row.payload);
+    const text = `At ${textAt(statement, 'predicate', 'time')}, ${describeDeliveryStatement(statement) ?? 'the Project changed'}.`;
+    if (row === undefined || listAt(statement, 'predicate', 'changes').length > 0)
+      return [
+        {
+          part: 'Project',
+          state: 'warning',
+          text,
+          next: 'run countersign records list --type project, and check that each change was intended',
+        },
+      ];
+    checks.push({ part: 'Project', state: 'good', text });
+  }
+  return checks.slice(0, 1);
+}
+
+/** These types share their kind with other statements, such as the signatures of reports, so the search may take several pages. */
+function lastOf(
+  type: keyof typeof DELIVERY_TYPES,
+  records: RecordIndex,
+  from: number,
+  before?: number,
+): IndexedRecord | undefined {
   const page = records.list({ scope: 'all', kind: 'other', from }, { limit: STATEMENTS_AT_ONCE, before });
-  const gap = page.records.find(({ predicateType }) => predicateType === DELIVERY_TYPES['coverage-gap']);
-  return gap ?? (page.next === undefined ? undefined : lastGap(records, from, page.next));
+  const last = page.records.find(({ predicateType }) => predicateType === DELIVERY_TYPES[type]);
+  return last ?? (page.next === undefined ? undefined : lastOf(type, records, from, page.next));
 }
 
 const PLAIN: Readonly<Record<HealthState, string>> = {
@@ -158,6 +190,7 @@ const PLAIN: Readonly<Record<HealthState, string>> = {
 /** Parts are reduced to fixed names, because the name of a record source can be an address. */
 const PARTS = [
   [new RegExp(`^${PROTECTION_PART}$`), PROTECTION_PART],
+  [/^Project$/, 'Project'],
   [/ledger|disk|checkpoint/i, 'Ledger'],
   [/certificate|authority|\bCA\b/i, 'Certificates'],
 ] as const;
