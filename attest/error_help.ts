@@ -151,7 +151,8 @@ export const ATTEST_HELP = {
     fix: "Look up the server's code in the message.",
   },
   SERVER_ANSWER: {
-    cause: "The server's response is too large, covers other objects, or has an untrusted signature.",
+    cause:
+      "The server's response is too large, covers other objects, or has an untrusted signature. Or the server has another key than `server.key`.",
     fix: "Check the URL and proxies. Pass the server's `trust.json` to `--trust`.",
   },
   LOGIN_UNAVAILABLE: {

@@ -14,7 +14,7 @@ const PROTOCOL = 'v4.channel.k8s.io';
 const [DATA, ERRORS] = [0, 1];
 const WITHIN_MS = 30_000;
 const RIGHTS_HINT =
-  'bind the Role for port-forwards that countersign install has made in that namespace to your user, or give the server a url';
+  "ask an administrator to bind the Role NAME-client in the server's namespace to you; countersign install has made it";
 
 export interface ServiceName {
   readonly namespace: string;

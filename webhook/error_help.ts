@@ -61,8 +61,8 @@ export const WEBHOOK_HELP = {
   },
   CALLER_REFUSED: {
     cause:
-      "The caller's id token is missing, invalid or already used. For `/v1/admit`, its client certificate is missing or refused.",
-    fix: "Pass a fresh `--id-token` for each check. The server's `issuers` must list its issuer and audience. With `--client-ca`, the API server must send its certificate.",
+      "The caller's id token or SSH signature is missing, invalid or already used, or the caller has no role. For `/v1/admit`, its client certificate is missing or refused.",
+    fix: "Pass a fresh `--id-token` for each check. The server's `issuers` must list its issuer and audience, or its `people` your key. With `--client-ca`, the API server must send its certificate.",
   },
   REQUEST_ENVIRONMENT: {
     cause: 'The server has no such environment, or no Project.',

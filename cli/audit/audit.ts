@@ -14,7 +14,7 @@ import { unknownKindWarnings } from '../../engine/policy/inventory.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject, type LoadedProject } from '../../project/project.ts';
-import { type Args, type Command, excluding, needing } from '../args.ts';
+import { type Args, type Command, excluding } from '../args.ts';
 import { type CheckSettings, evaluateCheck, titlesOf } from '../check/evaluate.ts';
 import { recordDecision } from '../check/record.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
@@ -85,8 +85,7 @@ export const audit: Command = {
     },
     key: {
       value: 'FILE|URI',
-      needs: ['record'],
-      help: 'private key that signs the records, or URI of a key in a KMS',
+      help: 'with --record, the private key that signs the records, or URI of a key in a KMS; otherwise the SSH key for the server',
     },
     ...PASSWORD_FLAG,
     state: {
@@ -103,7 +102,7 @@ export const audit: Command = {
     login: SERVER_FLAGS.login,
     learn: {
       excludes: [
-        ...'namespaces kubeconfig context cluster without all-roles policy format record server id-token login'.split(
+        ...'namespaces kubeconfig context cluster without all-roles policy format record server id-token login key'.split(
           ' ',
         ),
         ...Object.keys({ ...LAYOUT_FLAGS, ...FAIL_ON_FLAG }),
@@ -129,7 +128,12 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const environment = environmentOf(args, found?.project);
   refuseOtherCluster(args.text('cluster'), environment);
   if (askedProject(args, found) === undefined)
-    refuseServerFlags(args, ['key', 'kubeconfig', 'context', ...(args.has('server') ? ['id-token'] : [])]);
+    refuseServerFlags(args, [
+      'kubeconfig',
+      'context',
+      ...(args.has('record') ? ['key'] : []),
+      ...(args.has('server') ? ['id-token'] : []),
+    ]);
   if (args.has('record') && environment === undefined)
     throw new UsageError('--record needs an environment', 'declare it in a Project and name it with --env');
   const key = args.has('record') ? (await import('../sign/key.ts')).keyOnce(keyRequest(args), io) : undefined;

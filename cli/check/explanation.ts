@@ -7,6 +7,7 @@ import type { Installation } from '../../project/installation.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import type { Args } from '../args.ts';
 import { RULE_FLAGS } from '../flags/rules.ts';
+import { PROJECT_SERVER } from '../inputs/proved.ts';
 import { groupByRule } from '../output/groups.ts';
 
 const SWITCHES: ReadonlySet<string> = new Set(['v0-compatible', 'plain-http']);
@@ -52,6 +53,7 @@ export function serverExplanation(
 ): string | undefined {
   const [rule, record] = [worstRule(decision), args.text('record')];
   if (rule === undefined || page !== undefined) return page;
+  if (args.text('server') === PROJECT_SERVER) return command(decision.id, ...flagsOf(args, ['project']));
   if (record !== undefined && decision.verdict === 'deny')
     return command(record, ...flagsOf(args, ['project']));
   if (readRulePage(policies, rule) !== undefined) return command(rule);

@@ -6,12 +6,15 @@ import { oneLine } from '../../base/escape/log.ts';
 import { isApprovalRule } from '../../engine/approvals/index.ts';
 import { recordedAct } from '../../engine/delivery/on_call/index.ts';
 import type { DecisionPredicate, RecordedFinding, RecordedProof } from '../../engine/record/predicate.ts';
+import type { FindingExplanation } from '../../reports/explain/findings.ts';
 import { exemptionText } from '../../reports/html/report/exemptions.ts';
 import { approvalPart, type DeniedChange, emergencyPart, waiverPart } from './ways.ts';
 
 /** The content of the page. `denied` is absent if there is nothing to let through. */
 export interface DecisionPage {
   readonly decision: DecisionPredicate;
+  /** What a server has found in the stored inputs, in the order of the record's findings. */
+  readonly messages?: readonly Pick<FindingExplanation, 'message' | 'remedy'>[];
   readonly denied: DeniedChange | undefined;
   /** The paragraphs about rejections, which are signed vetoes of people against this change. */
   readonly rejections: readonly string[];
@@ -31,7 +34,9 @@ type FindingSection = keyof typeof RESULTS;
 const PARTS: readonly FindingSection[] = ['fail', 'error', 'warn', 'waived', 'exempt', 'skip'];
 const MOST_OBJECTS = 5;
 
-export function decisionPage({ decision, denied, rejections, titleOf }: DecisionPage): string {
+type ShownFinding = RecordedFinding & Pick<FindingExplanation, 'message' | 'remedy'>;
+
+export function decisionPage({ decision, messages = [], denied, rejections, titleOf }: DecisionPage): string {
   const { id, verdict, time, scope, requester, phase, basis } = decision;
   const act = recordedAct(decision.findings);
   const facts = [
@@ -42,7 +47,8 @@ export function decisionPage({ decision, denied, rejections, titleOf }: Decision
     ...(act === undefined ? [] : [['Act on call', act]]),
     ...(basis === 'policy' ? [] : [['Let through by', basis]]),
   ];
-  const parts = PARTS.flatMap((part) => findingsPart(part, decision, titleOf));
+  const findings = decision.findings.map((one, index) => ({ ...one, ...messages[index] }));
+  const parts = PARTS.flatMap((part) => findingsPart(part, { ...decision, findings }, titleOf));
   return [
     `# ${VERDICTS[verdict]}${scope.environment === undefined ? '' : `: ${scope.environment}`}`,
     facts.map(([name, value]) => `- ${name}: ${value}`).join('\n'),
@@ -64,7 +70,10 @@ function partOf({ result, waiver, exemption }: RecordedFinding): FindingSection 
  */
 function findingsPart(
   part: FindingSection,
-  { findings, omittedFindings = [] }: DecisionPredicate,
+  {
+    findings,
+    omittedFindings = [],
+  }: Pick<DecisionPredicate, 'omittedFindings'> & { readonly findings: readonly ShownFinding[] },
   titleOf: DecisionPage['titleOf'],
 ): readonly string[] {
   const byRule = Map.groupBy(
@@ -76,6 +85,7 @@ function findingsPart(
   const rules = [...byRule].flatMap(([rule, found]) => [
     [`\`${rule}\``, `(${found[0]?.severity})`, titleOf(rule) ?? ''].join(' ').trim(),
     objectsOf(found).join('\n'),
+    ...found.slice(0, 1).flatMap(({ remedy }) => (remedy === undefined ? [] : `Fix: ${oneLine(remedy)}`)),
   ]);
   return [
     `## ${RESULTS[part]}`,
@@ -85,10 +95,10 @@ function findingsPart(
 }
 
 /** An object id is `group/Kind/namespace/name`, so one that begins with `///` names no Kubernetes object. */
-function objectsOf(findings: readonly RecordedFinding[]): readonly string[] {
+function objectsOf(findings: readonly ShownFinding[]): readonly string[] {
   const places = findings.map(
-    ({ object, path, ...finding }) =>
-      `- ${object.startsWith('///') ? 'the change as a whole' : object}${path === undefined ? '' : `, at ${path}`}${exceptionNote(finding)}`,
+    ({ object, path, message, ...finding }) =>
+      `- ${object.startsWith('///') ? 'the change as a whole' : object}${path === undefined ? '' : `, at ${path}`}${exceptionNote(finding)}${message === undefined ? '' : `: ${oneLine(message)}`}`,
   );
   const rest = places.length - MOST_OBJECTS;
   return [...places.slice(0, MOST_OBJECTS), ...(rest > 0 ? [`- and ${rest} more`] : [])];
@@ -153,5 +163,7 @@ function waysOf(denied: DeniedChange | undefined, rejections: readonly string[])
   // Break-glass does not lift a rejection.
   const emergency = rejections.length === 0 ? emergencyPart(denied) : [];
   const parts = [...rejections, ...waiverPart(denied), ...approvalPart(denied), ...emergency];
-  return parts.some((part) => part.startsWith('```')) ? [...parts, PLACEHOLDERS] : parts;
+  return parts.some((part) => part.startsWith('```'))
+    ? [...parts, denied.isServed ? 'Replace the words in capitals.' : PLACEHOLDERS]
+    : parts;
 }

@@ -11,6 +11,7 @@ import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { RULE_FLAGS } from '../flags/rules.ts';
 import { type Io, mayColour } from '../io.ts';
 import { columnsOf } from '../output/layout.ts';
+import { ASKING_FLAGS } from '../server/flags.ts';
 import { ruleList } from './list.ts';
 import { terminalText } from './markdown.ts';
 import { RECORD_ID } from './record_id.ts';
@@ -22,7 +23,7 @@ export const explain: Command = {
   positionals: '[RULE|ID|RECORD] [PATH…]',
   details: [
     'RULE is the name in brackets behind a finding, such as pod.host-path. Without an argument, lists the rules that apply.',
-    'ID is the id or the index of a decision in the ledger, and RECORD the file that check --record wrote. The output says what was denied, who can let it through, and with which commands. PATH, the manifests of the change, becomes part of the commands.',
+    "ID is the id or the index of a decision on the Project's server or in the ledger, and RECORD the file that check --record wrote. The output says what was denied, who can let it through, and with which commands. PATH, the manifests of the change, becomes part of the commands.",
     'What a record says is shown without verifying it: countersign verify record does that.',
   ].join('\n'),
   flags: {
@@ -33,7 +34,11 @@ export const explain: Command = {
     },
     'v0-compatible': { needs: ['policy'], help: 'read these policies as Rego from before OPA 1.0' },
     env: { value: 'NAME', help: 'list only the rules of this environment' },
-    key: { value: 'FILE|URI', help: 'your private key, to print it in the commands for a decision' },
+    ...ASKING_FLAGS,
+    key: {
+      value: 'FILE|URI',
+      help: 'your private key, to print it in the commands for a decision; an SSH key also signs the requests to the server',
+    },
     ...LEDGER_FLAGS,
     ...REGISTRY_FLAGS,
   },
@@ -60,7 +65,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 const USED = {
   list: [...RULE_FLAGS, 'env'],
   rule: RULE_FLAGS,
-  decision: ['project', 'key', 'state', 'ledger'],
+  decision: ['project', 'state', 'ledger', ...Object.keys(ASKING_FLAGS)],
 } as const;
 const SUBJECTS = { list: 'the list of rules', rule: 'a rule', decision: 'a decision' } as const;
 

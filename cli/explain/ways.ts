@@ -6,7 +6,9 @@ import { join, relative } from 'node:path';
 import { commandLine } from '../../base/escape/shell.ts';
 import { isWaivable, lengthFault } from '../../engine/approvals/index.ts';
 import { areEnough, namesAmong } from '../../engine/approvals/signatories.ts';
+import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment } from '../../engine/config/project.ts';
+import { ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import type { Severity } from '../../engine/index.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { statementsFolder } from '../../project/people/standing.ts';
@@ -22,6 +24,8 @@ export interface DeniedChange {
   readonly paths: readonly string[];
   /** The flags with which this person signs: `--key` or `--login` with its value. */
   readonly signingOf: (person: string) => readonly string[];
+  /** Whether the environment has a server. Commands then name a change by its id, and find the signer by themselves. */
+  readonly isServed: boolean;
   /** `--project FILE`, if the Project is not the one of this folder. */
   readonly project: readonly string[];
   readonly now: Date;
@@ -35,12 +39,19 @@ const fence = (commands: readonly string[]): string => ['```sh', ...commands, '`
 export function approvalPart(denied: DeniedChange): readonly string[] {
   const { decision, environment, found, paths, signingOf, project } = denied;
   const { got = [], required = [] } = decision.approvalRule ?? {};
+  // Only a change that the server has stored can be approved by its id. What the webhook has denied must be requested first.
+  if (denied.isServed && decision.phase !== 'check' && isProtected(environment))
+    return [
+      'This environment admits only approved changes. This command asks for the approvals, waits, and applies:',
+      fence([commandLine(['countersign', 'deploy', ...paths, '--env', environment.name, ...project])]),
+    ];
+  const named = denied.isServed ? [decision.set.digest.sha256.slice(0, ID_DIGITS)] : paths;
   return (environment.approvals ?? []).flatMap(({ role, count, from }) => {
     const counted = got.filter((one) => one.role === role).map(({ person }) => person);
     const wanted = required.find((one) => one.role === role)?.count ?? count;
     if (counted.length >= wanted) return [];
     const names = namesAmong(found.project, from, [...counted, decision.requester?.id ?? '']);
-    const command = ['countersign', 'approve', ...paths, '--env', environment.name, '--role', role];
+    const command = ['countersign', 'approve', ...named, '--env', environment.name, '--role', role];
     return [
       `The environment needs ${wanted === 1 ? 'an approval' : `${wanted} approvals`} in the role ${role}, and ${counted.join(' and ') || 'nobody'} ${counted.length > 1 ? 'have' : 'has'} approved. ${orList(names)} may approve:`,
       fence([commandLine([...command, ...signingOf(names[0] ?? 'PERSON'), ...project])]),
@@ -107,10 +118,24 @@ function waiverCommands(
     '--expires',
     `${days}d`,
   ];
-  const waive = ['countersign', 'waive', rule, '--object', object, ...why, '--out', file];
+  const waive = [
+    'countersign',
+    'waive',
+    rule,
+    '--object',
+    object,
+    ...why,
+    ...(denied.isServed ? [] : ['--out', file]),
+  ];
   return fence([
     commandLine([...waive, ...target, ...signingOf(applicant)]),
-    commandLine(['countersign', 'approve', file, ...target, ...signingOf(approver)]),
+    commandLine([
+      'countersign',
+      'approve',
+      denied.isServed ? 'WAIVER_ID' : file,
+      ...target,
+      ...signingOf(approver),
+    ]),
   ]);
 }
 

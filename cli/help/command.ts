@@ -66,9 +66,14 @@ const section = (title: string, rows: readonly Row[], columns: number): readonly
   ...twoColumns(rows, columns),
 ];
 
-function rowOf(command: Command, name: string, { value, bare, multiple, help }: Flag): Row {
+function rowOf(command: Command, name: string, { value, bare, alone, multiple, help }: Flag): Row {
   const short = letterOf(command, name);
   const names = short === undefined ? `--${name}` : `-${short}, --${name}`;
-  const given = value === undefined ? '' : bare === undefined ? ` ${value}` : `[=${value}]`;
+  const given =
+    value === undefined
+      ? ''
+      : bare === undefined
+        ? ` ${alone === undefined ? value : `[${value}]`}`
+        : `[=${value}]`;
   return [`${names}${given}${multiple ? '…' : ''}`, help];
 }

@@ -7,9 +7,10 @@ import type { Change } from '../../engine/index.ts';
 import type { Document } from '../../engine/manifest/index.ts';
 import type { FoundClaims } from '../../project/attestations/claims.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
-import type { Args, Flags } from '../args.ts';
+import { type Args, type Flags, needing } from '../args.ts';
 import type { Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
+import { SERVER_FLAGS as CALLER_FLAGS } from '../server/flags.ts';
 
 export const TOKEN_FLAG: Flags = {
   'id-token': {
@@ -23,16 +24,22 @@ export const TOKEN_FLAG: Flags = {
 /** A server decides by its own policies and settings, so flags that would change those are refused. */
 const SERVER_DECIDED_FLAGS = [
   ...['policy', 'pack', 'policy-namespace', 'all-policy-namespaces', 'strict-errors', 'data', 'parameters'],
-  ...['against', 'schema', 'crds', 'no-cache', 'key', 'key-password-file', 'state', 'approvals'],
+  ...['against', 'schema', 'crds', 'no-cache', 'key-password-file', 'state', 'approvals'],
   ...['v0-compatible', 'v1-compatible', 'verification-key', 'verification-key-id', 'signing-alg', 'scope'],
   ...['allow-bundle', 'lock', 'plain-http', 'allow-private'],
 ];
 
+/** The value of `--server` without a URL. */
+export const PROJECT_SERVER = 'project';
+
+const { login, kubeconfig, context } = CALLER_FLAGS;
+
 export const SERVER_FLAGS: Flags = {
   server: {
     value: 'URL',
+    alone: PROJECT_SERVER,
     excludes: SERVER_DECIDED_FLAGS,
-    help: 'let countersign serve at https://… decide and sign, by its own policies and Project (requires --env, and --trust FILE or trusted record keys in the Project)',
+    help: "let a server decide and sign, by its own policies and Project: the Project's server, or countersign serve at https://… (a URL requires --env, and --trust FILE or trusted record keys in the Project)",
   },
   'server-ca': {
     value: 'FILE',
@@ -44,6 +51,7 @@ export const SERVER_FLAGS: Flags = {
     excludes: ['trust'],
     help: 'trust the TLS certificate of the server alone, and do not verify the signature of its record',
   },
+  ...needing(['server'], { login, kubeconfig, context }),
 };
 
 /** Verifies the tokens of `--id-token`. A check calls this first and only once, because a token expires within minutes. */

@@ -27,14 +27,17 @@ export async function withReader<T>(
   }
 }
 
+interface SearchPlace {
+  readonly reader: LedgerReader;
+  readonly state: string;
+  readonly io: Io;
+}
+
 /**
- * Opens the search index beside the ledger, updates it, and calls `work`. If the folder cannot be written, the index is kept in memory.
+ * Opens the search index beside the ledger, and updates it. If the folder cannot be written, the index is kept in memory.
  * `searchingLists` also searches the object lists of large records, which are stored in files of their own.
  */
-export async function withSearch<T>(
-  { reader, state, io }: { readonly reader: LedgerReader; readonly state: string; readonly io: Io },
-  work: (search: LedgerSearch) => Promise<T>,
-): Promise<T> {
+export async function currentSearch({ reader, state, io }: SearchPlace): Promise<LedgerSearch> {
   const search = await openLedgerSearch(reader.rows, state, (error) =>
     io.err(
       `note: the index is built in memory, because it cannot be stored beside the ledger: ${oneLine(messageOf(error))}\n`,
@@ -42,8 +45,18 @@ export async function withSearch<T>(
   );
   try {
     await withProgress(io, 'indexing', (onProgress) => search.catchUp(onProgress));
-    return await work(searchingLists(search, listsIn(state)));
-  } finally {
+    return searchingLists(search, listsIn(state));
+  } catch (error) {
     search.close();
+    throw error;
   }
+}
+
+/** Calls `work` with the updated index, and closes it. */
+export async function withSearch<T>(
+  place: SearchPlace,
+  work: (search: LedgerSearch) => Promise<T>,
+): Promise<T> {
+  const search = await currentSearch(place);
+  return work(search).finally(() => search.close());
 }

@@ -6,7 +6,7 @@ import { at } from '../../base/json/fields.ts';
 import { parseStrict } from '../../base/json/strict.ts';
 import type { Args } from '../args.ts';
 import type { Io } from '../io.ts';
-import { withReader, withSearch } from '../ledger/reading.ts';
+import { withRecords } from '../ledger/records.ts';
 import { countUses, type UseCounts, type WaiverSince, waiversIn } from './waivers.ts';
 
 const PAGE = 1_000;
@@ -17,25 +17,24 @@ const PAGE = 1_000;
  */
 export async function usesInLedger(
   statements: readonly WaiverSince[],
+  environment: string,
   args: Args,
   io: Io,
 ): Promise<UseCounts> {
   if (statements.length === 0) return new Map();
   const from = Math.min(...statements.map(({ since }) => Date.parse(since)));
-  const terms = [[{ name: 'environment', value: args.text('env') ?? '' }]];
-  return withReader(args, (reader, state) =>
-    withSearch({ reader, state, io }, async (search) => {
-      const used: string[] = [];
-      let before: number | undefined;
-      do {
-        const more = before === undefined ? {} : { before };
-        const page = await search.page({ terms, from, limit: PAGE, ...more });
-        for (const { payload } of page.rows) used.push(...usedBy(payload));
-        before = page.next;
-      } while (before !== undefined);
-      return countUses(used);
-    }),
-  );
+  const terms = [[{ name: 'environment', value: environment }]];
+  return withRecords(args, io, async (records) => {
+    const used: string[] = [];
+    let before: number | undefined;
+    do {
+      const more = before === undefined ? {} : { before };
+      const page = await records.page({ terms, from, limit: PAGE, ...more });
+      for (const { payload } of page.rows) used.push(...usedBy(payload));
+      before = page.next;
+    } while (before !== undefined);
+    return countUses(used);
+  });
 }
 
 function usedBy(payload: Uint8Array): readonly string[] {

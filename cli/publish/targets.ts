@@ -4,36 +4,43 @@ import { existsSync } from 'node:fs';
 import { isDatabaseAddress } from '../../attest/ledger/postgres/address.ts';
 import { messageOf } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
+import { environmentNamed } from '../../engine/config/project.ts';
+import { ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import { EngineError } from '../../engine/index.ts';
 import { registryAccess } from '../../project/bundles/registry.ts';
 import type { Item } from '../../project/changes/items.ts';
+import { claimOf } from '../../project/changes/statement.ts';
 import { addressOf, openStore, type StoreAddress } from '../../project/changes/stores/index.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { hostOf, type Io } from '../io.ts';
+import { sendStatement } from '../server/changes.ts';
 
 /** A target, and whether the command line names it. Only a named folder is created. */
 interface PublishTarget extends StoreAddress {
   readonly isNamed: boolean;
 }
 
-/** The named target, or else the record sources of the Project. @throws {UsageError} */
+/** The named target, or else the record sources of the Project. With `isServed`, the server writes its own ledger. @throws {UsageError} */
 export function targetsOf(
   text: string | undefined,
   found: LoadedProject | undefined,
+  isServed = false,
 ): readonly PublishTarget[] {
   if (text !== undefined) return [{ ...namedAddress(text), isNamed: true }];
   const url = found?.project.ledger?.url;
   // `ledger: own` means the server's ledger. Unless that is in PostgreSQL, it is a folder on the server and cannot be written from here.
   const sources = (found?.project.recordSources ?? []).filter(
-    (source) => !('ledger' in source && source.ledger === 'own' && url === undefined),
+    (source) => !('ledger' in source && source.ledger === 'own' && (isServed || url === undefined)),
   );
-  if (found === undefined || sources.length === 0)
+  if (found === undefined || (sources.length === 0 && !isServed))
     throw new UsageError(
       'a target is required, because no Project lists a record source that can be written from here',
-      'add oci://REGISTRY/REPOSITORY, a folder or the PostgreSQL URL of a ledger to the command',
+      found?.project.server === undefined
+        ? 'add oci://REGISTRY/REPOSITORY, a folder or the PostgreSQL URL of a ledger to the command'
+        : 'send a change to the server with countersign deploy, which stores its change bundle there',
     );
   // The address of `ledger: own`. The state folder is empty because only the PostgreSQL URL can be left after the filter above.
   const own = { state: '', ...(url === undefined ? {} : { url }) };
@@ -66,6 +73,8 @@ interface PublishContext {
   readonly args: Args;
   readonly io: Io;
   readonly found: LoadedProject | undefined;
+  /** The Project, if its server gets the item too. */
+  readonly asked?: LoadedProject | undefined;
 }
 
 /** Stores an item in each target and prints its address there. A target that fails does not keep the item from the others. */
@@ -75,11 +84,24 @@ export async function putAll(
   context: PublishContext,
 ): Promise<void> {
   const { io } = context;
-  const results = await Promise.allSettled(targets.map((target) => put(item, target, context)));
+  const sent = context.asked === undefined ? [] : [send(item, context.asked, context)];
+  const results = await Promise.allSettled([...sent, ...targets.map((target) => put(item, target, context))]);
   for (const result of results) if (result.status === 'fulfilled') io.out(`${oneLine(result.value)}\n`);
   const [first, ...others] = results.filter((result) => result.status === 'rejected');
   for (const { reason } of others) hostOf(io).warn(messageOf(reason));
   if (first !== undefined) throw first.reason;
+}
+
+/** Sends a statement to the server of its environment. */
+async function send({ bytes }: Item, found: LoadedProject, { args, io }: PublishContext): Promise<string> {
+  const environment = environmentNamed(found.project, claimOf(bytes)?.environment ?? '');
+  const server = await (await import('../server/open.ts')).openServer({ found, environment, args, io });
+  const { change } = await sendStatement(
+    server,
+    environment.name,
+    Buffer.from(bytes).toString('utf8'),
+  ).finally(server.close);
+  return `the server ${server.host} has it${change === undefined ? '' : `; change ${change.set.slice(0, ID_DIGITS)}: ${change.note}`}`;
 }
 
 async function put(item: Item, target: PublishTarget, { args, io, found }: PublishContext): Promise<string> {

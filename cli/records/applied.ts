@@ -1,23 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `records show`: finds in the ledger whether clusters have applied the set of an allowed check. The webhook of each cluster reports
 // that in signed "applied" statements.
-import type { LedgerRow } from '../../attest/index.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
 import { EngineError } from '../../engine/index.ts';
 import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
 import { decisionOf } from '../../engine/record/predicate.ts';
 import { summarizeStatement } from '../../engine/record/summary.ts';
 import { appliedOf, appliedText } from '../../reports/ledger/delivered.ts';
-import { withSearch } from '../ledger/reading.ts';
+import type { RecordRow, Records } from '../ledger/records.ts';
 
 /** Only the newest statement of each cluster is shown, so older ones need not be read. */
 const MOST = 1_000;
 
 /** One line for each cluster that has reported on the set of an allowed check. Empty for other records. Nothing is verified. */
-export async function appliedLines(
-  { payload }: LedgerRow,
-  ledger: Parameters<typeof withSearch>[0],
-): Promise<readonly string[]> {
+export async function appliedLines({ payload }: RecordRow, records: Records): Promise<readonly string[]> {
   const { phase, verdict, environment } = summarizeStatement(payload);
   const decision =
     phase === 'check' && verdict === 'allow' && environment !== undefined ? decisionOf(payload) : undefined;
@@ -27,7 +23,7 @@ export async function appliedLines(
     [{ name: 'set', value: decision.set.digest.sha256 }],
     [{ name: 'type', value: DELIVERY_TYPES.applied }],
   ];
-  const { rows } = await withSearch(ledger, (search) => search.page({ terms, limit: MOST }));
+  const { rows } = await records.page({ terms, limit: MOST });
   const all = rows.toReversed().map((row) => ({ index: row.number, statement: parseJsonBytes(row.payload) }));
   return appliedOf(decision, all).map(appliedText);
 }

@@ -3,13 +3,7 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type {
-  LedgerReader,
-  LedgerRow,
-  LedgerSearch,
-  SearchPage,
-  SigstoreBundle,
-} from '../../attest/index.ts';
+import type { SearchQuery, SigstoreBundle } from '../../attest/index.ts';
 import { jsonText } from '../../base/escape/json.ts';
 import { plural } from '../../base/text.ts';
 import { LARGE_PREDICATE_TYPE, listingOf } from '../../engine/record/listing.ts';
@@ -24,8 +18,12 @@ import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { PASSWORD_FLAG } from '../flags/signing.ts';
 import { formatOf, refuseArguments } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { findLedger } from '../ledger/locate.ts';
 import { withReader, withSearch } from '../ledger/reading.ts';
+import { type RecordRow, type Records, withRecords } from '../ledger/records.ts';
 import { openSummaries } from '../report/summaries.ts';
+import { askedProject, refuseServerFlags } from '../server/asked.ts';
+import { ASKING_FLAGS } from '../server/flags.ts';
 import { formatRecords, recordLine } from './lines.ts';
 import { RECORD_QUERY_FLAGS, recordQuery } from './query.ts';
 
@@ -39,6 +37,7 @@ export const recordsExport: Command = {
     'Each line of jsonl is a record for verify record and cosign. The export ends with an error if the log does not hold a record as it signed it.\n--vsa exports summaries for SLSA tools instead: one for each allow that held when it was signed. The summaries are signed now and added\nto the ledger.',
   flags: {
     ...RECORD_QUERY_FLAGS,
+    ...ASKING_FLAGS,
     format: { value: 'jsonl|csv', help: 'jsonl: Sigstore bundles (default); csv: the table of records list' },
     sets: {
       value: 'DIR',
@@ -50,7 +49,10 @@ export const recordsExport: Command = {
       excludes: ['format'],
       help: 'print verification summaries (VSA) of the allowed changes, one Sigstore bundle a line',
     },
-    key: { value: 'FILE|URI', needs: ['vsa'], help: 'private key that signs the summaries, as for check' },
+    key: {
+      value: 'FILE|URI',
+      help: 'with --vsa, the private key that signs the summaries; otherwise the SSH key for the server',
+    },
     ...PASSWORD_FLAG,
     trust: {
       value: 'FILE',
@@ -66,18 +68,22 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   refuseArguments(args, 'records export');
   const format = formatOf(args, ['jsonl', 'csv']);
   const query = recordQuery(args);
+  if (args.has('vsa') || askedProject(args, findLedger(args).found) === undefined)
+    refuseServerFlags(args, args.has('vsa') ? ['key'] : []);
   if (args.has('vsa')) return exportSummaries(args, query, io);
   const sets = args.text('sets');
   let large = 0; // records that hold only the digest of their list of objects
-  const count = await overPages(args, query, io, async (rows, { reader, state, isFirst }) => {
-    if (sets !== undefined) writeSets(rows, sets, state);
-    large += rows.filter(
-      ({ payload }) => summarizeStatement(payload).predicateType === LARGE_PREDICATE_TYPE,
-    ).length;
-    if (format === 'csv') io.out(formatRecords(rows.map(recordLine), format, isFirst));
-    else for (const row of rows) io.out(`${jsonText(await reader.bundle(row))}\n`);
-    return rows.length;
-  });
+  const count = await withRecords(args, io, (records) =>
+    overPages(records.page, query, async (rows, isFirst) => {
+      if (sets !== undefined) await writeSets(rows, sets, records);
+      large += rows.filter(
+        ({ payload }) => summarizeStatement(payload).predicateType === LARGE_PREDICATE_TYPE,
+      ).length;
+      if (format === 'csv') io.out(formatRecords(rows.map(recordLine), format, isFirst));
+      else for (const row of rows) io.out(`${jsonText(await records.bundle(row))}\n`);
+      return rows.length;
+    }),
+  );
   if (large > 0 && sets === undefined && format === 'jsonl')
     io.err(
       `note: ${large} of them are about large changes, whose objects are in files of their own: --sets DIR writes these too\n`,
@@ -87,12 +93,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 }
 
 /** Writes the listing of each decision. @throws {EngineError} RECORD_LIST | INPUT_UNREADABLE */
-function writeSets(rows: readonly LedgerRow[], folder: string, state: string): void {
+async function writeSets(rows: readonly RecordRow[], folder: string, records: Records): Promise<void> {
   writing(folder, () => mkdirSync(folder, { recursive: true }));
-  for (const { payload } of rows) {
+  for (const row of rows) {
+    const { payload } = row;
     if (!isDecisionType(summarizeStatement(payload).predicateType)) continue;
     const { set } = readDecision(payload);
-    writeOutputFile(join(folder, `${set.digest.sha256}.txt`), listingOf(set, listsIn(state)));
+    writeOutputFile(join(folder, `${set.digest.sha256}.txt`), listingOf(set, await records.lists(row)));
   }
 }
 
@@ -105,14 +112,23 @@ async function exportSummaries(args: Args, query: ExportQuery, io: Io): Promise<
   try {
     const phases = ['check', 'admission'].map((value) => ({ name: 'phase', value }));
     const allows = { ...query, terms: [...query.terms, [{ name: 'verdict', value: 'allow' }], phases] };
-    const count = await overPages(args, allows, io, async (rows, { reader, search, state }) => {
-      const ledger = { reader, search, lists: listsIn(state), trusted: summaries.trusted };
-      const bundles: SigstoreBundle[] = [];
-      for (const row of rows) if (!(await isRevoked(row, ledger))) bundles.push(await reader.bundle(row));
-      const signed = await summaries.of(bundles);
-      for (const bundle of signed) io.out(`${jsonText(bundle)}\n`);
-      return signed.length;
-    });
+    const count = await withReader(args, (reader, state) =>
+      withSearch({ reader, state, io }, (search) =>
+        overPages(
+          (one) => search.page(one),
+          allows,
+          async (rows) => {
+            const ledger = { reader, search, lists: listsIn(state), trusted: summaries.trusted };
+            const bundles: SigstoreBundle[] = [];
+            for (const row of rows)
+              if (!(await isRevoked(row, ledger))) bundles.push(await reader.bundle(row));
+            const signed = await summaries.of(bundles);
+            for (const bundle of signed) io.out(`${jsonText(bundle)}\n`);
+            return signed.length;
+          },
+        ),
+      ),
+    );
     io.err(`note: exported ${count} ${count === 1 ? 'summary' : 'summaries'}\n`);
     return summaries.refused() === 0 ? 0 : 1;
   } finally {
@@ -121,28 +137,21 @@ async function exportSummaries(args: Args, query: ExportQuery, io: Io): Promise<
 }
 
 type ExportQuery = ReturnType<typeof recordQuery>;
-type Print = (rows: readonly LedgerRow[], page: PageContext) => Promise<number>;
-
-interface PageContext {
-  readonly reader: LedgerReader;
-  readonly state: string;
-  readonly search: LedgerSearch;
-  readonly isFirst: boolean;
-}
 
 /** Reads one page at a time, so that memory does not grow with the number of records. Resolves with the number of printed ones. */
-function overPages(args: Args, query: ExportQuery, io: Io, print: Print): Promise<number> {
-  return withReader(args, (reader, state) =>
-    withSearch({ reader, state, io }, async (search) => {
-      let count = 0;
-      let page: SearchPage | undefined;
-      do {
-        const before = page?.next;
-        const isFirst = page === undefined;
-        page = await search.page({ ...query, limit: PAGE, ...(before === undefined ? {} : { before }) });
-        count += await print(page.rows, { reader, state, search, isFirst });
-      } while (page.next !== undefined);
-      return count;
-    }),
-  );
+async function overPages<Row>(
+  read: (
+    query: SearchQuery,
+  ) => Promise<{ readonly rows: readonly Row[]; readonly next?: number | undefined }>,
+  query: ExportQuery,
+  print: (rows: readonly Row[], isFirst: boolean) => Promise<number>,
+): Promise<number> {
+  let count = 0;
+  let before: number | undefined;
+  do {
+    const page = await read({ ...query, limit: PAGE, ...(before === undefined ? {} : { before }) });
+    count += await print(page.rows, before === undefined);
+    before = page.next;
+  } while (before !== undefined);
+  return count;
 }

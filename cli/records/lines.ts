@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Formats lists of records as a table, JSON lines or CSV, for `records list` and `records export`.
 
-import type { LedgerRow } from '../../attest/index.ts';
 import { csvLine } from '../../base/escape/csv.ts';
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { type Summary, summarizeStatement } from '../../engine/record/summary.ts';
+import type { RecordRow } from '../ledger/records.ts';
 
 /** One record as it is listed. */
 export interface RecordLine extends Summary {
   readonly index: number;
 }
 
-export const recordLine = (row: LedgerRow): RecordLine => ({
+export const recordLine = (row: RecordRow): RecordLine => ({
   index: row.number,
   ...summarizeStatement(row.payload),
 });

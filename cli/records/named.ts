@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the one record that `records show`, `records prove` and `explain` are about.
-import { AttestError, type LedgerReader, type LedgerRow } from '../../attest/index.ts';
+import { codeOf } from '../../base/error.ts';
 import { summarizeStatement } from '../../engine/record/summary.ts';
+import { hasLedgerFiles } from '../../project/ledger/location.ts';
 import { type Args, onlyArgument } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
-import { withSearch } from '../ledger/reading.ts';
+import { findLedger } from '../ledger/locate.ts';
+import {
+  type RecordRow,
+  type Records,
+  unknownRecord,
+  withLocalRecords,
+  withRecords,
+} from '../ledger/records.ts';
+import { askedProject, refuseServerFlags } from '../server/asked.ts';
 
 /** The positional argument of a command about one record: its index in the ledger, or the id of its decision. @throws {UsageError} */
 export function recordName(args: Args, command: string): string {
@@ -17,38 +26,43 @@ export function recordName(args: Args, command: string): string {
   return name;
 }
 
+const INDEX = /^\d{1,15}$/;
+
 /**
- * Finds a record by its index or its id.
+ * Finds a record by its index or its id, and calls `work` with it. `used` are the flags for a server that the command also reads otherwise.
  * Rejects with {AttestError} RECORD_UNKNOWN, or with {UsageError} if several records state that id, as anybody who may sign can
  * state any id.
  */
-export async function rowNamed(
+export async function withRecord<T>(
   name: string,
-  { reader, state, io }: { readonly reader: LedgerReader; readonly state: string; readonly io: Io },
-): Promise<LedgerRow> {
-  if (/^\d{1,15}$/.test(name)) {
-    const [row] = await reader.rows.entries(Number(name), Number(name) + 1);
-    if (row !== undefined) return row;
-    const rule = (await reader.removedBy())(Number(name));
-    return unknown(
-      rule === undefined
-        ? `there is no entry ${name}`
-        : `entry ${name} was removed by the rule ${JSON.stringify(rule)}`,
-    );
-  }
+  { args, io, used }: { readonly args: Args; readonly io: Io; readonly used?: readonly string[] },
+  work: (row: RecordRow, records: Records) => Promise<T>,
+): Promise<T> {
+  const find = async (records: Records): Promise<T> => work(await rowNamed(name, records), records);
+  const { place, found } = findLedger(args);
+  if (askedProject(args, found) === undefined) refuseServerFlags(args, used);
+  // `check --record` writes to a ledger on this machine, also if the Project has a server.
+  else if (!INDEX.test(name) && place.url === undefined && hasLedgerFiles(place))
+    try {
+      return await withLocalRecords(args, io, find);
+    } catch (error) {
+      if (codeOf(error) !== 'RECORD_UNKNOWN') throw error;
+    }
+  return withRecords(args, io, find);
+}
+
+async function rowNamed(name: string, records: Records): Promise<RecordRow> {
+  if (INDEX.test(name)) return records.entry(Number(name));
   const terms = [[{ name: 'id', value: name }]];
-  const { rows } = await withSearch({ reader, state, io }, (search) => search.page({ terms, limit: 10 }));
+  const { rows } = await records.page({ terms, limit: 10 });
   const [row, second] = rows.filter(({ payload }) => summarizeStatement(payload).id === name);
   if (second !== undefined)
     throw new UsageError(
       `several records have the id ${JSON.stringify(name)}`,
       `name one by its index: ${rows.map(({ number }) => number).join(', ')}`,
     );
-  return row ?? unknown(`no record has the id ${JSON.stringify(name)}`);
-}
-
-function unknown(message: string): never {
-  throw new AttestError('RECORD_UNKNOWN', message, {
-    hint: 'countersign records list shows the records; only checks with --record are stored',
-  });
+  if (row !== undefined) return row;
+  throw unknownRecord(
+    `no record ${records.server === undefined ? '' : 'that you may see on the server '}has the id ${JSON.stringify(name)}`,
+  );
 }

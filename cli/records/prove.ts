@@ -1,25 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 // `countersign records prove`: prints a record as a Sigstore bundle, with a Merkle inclusion proof. The proof leads to a checkpoint (the
 // ledger's signed size and root hash): the newest one, or one that was saved earlier.
-import {
-  isSignedBy,
-  type LedgerReader,
-  type LedgerRow,
-  readCheckpoint,
-  type SignedCheckpoint,
-} from '../../attest/index.ts';
 import { LARGE_PREDICATE_TYPE, listingOf } from '../../engine/record/listing.ts';
 import { readDecision } from '../../engine/record/predicate.ts';
 import { summarizeStatement } from '../../engine/record/summary.ts';
-import { readSource } from '../../project/files/read.ts';
 import { writeOutputFile } from '../../project/files/whole.ts';
-import { listsIn } from '../../project/ledger/lists.ts';
 import type { Args, Command } from '../args.ts';
-import { type ExitCode, UsageError } from '../exit.ts';
+import type { ExitCode } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';
-import { withReader } from '../ledger/reading.ts';
-import { recordName, rowNamed } from './named.ts';
+import type { RecordRow, Records } from '../ledger/records.ts';
+import { ASKING_FLAGS } from '../server/flags.ts';
+import { recordName, withRecord } from './named.ts';
 
 export const recordsProve: Command = {
   name: 'records prove',
@@ -38,6 +30,7 @@ export const recordsProve: Command = {
       help: 'where to write the Sigstore bundle (default stdout); the list of a large change is written to FILE.set.txt',
     },
     ...LEDGER_FLAGS,
+    ...ASKING_FLAGS,
   },
   run,
 };
@@ -45,11 +38,10 @@ export const recordsProve: Command = {
 async function run(args: Args, io: Io): Promise<ExitCode> {
   const name = recordName(args, 'records prove');
   const saved = args.text('checkpoint');
-  const { bundle, listing } = await withReader(args, async (reader, state) => {
-    const row = await rowNamed(name, { reader, state, io });
-    const checkpoint = saved === undefined ? await reader.newest() : readSavedCheckpoint(row, saved, reader);
-    return { bundle: await reader.bundle(row, checkpoint), listing: ownListing(row, state) };
-  });
+  const { bundle, listing } = await withRecord(name, { args, io }, async (row, records) => ({
+    bundle: await records.bundle(row, saved === undefined ? 'newest' : { file: saved }),
+    listing: await ownListing(row, records),
+  }));
   const text = `${JSON.stringify(bundle)}\n`;
   const file = args.text('output');
   if (file !== undefined) {
@@ -69,27 +61,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
  * The list of objects of a large record, which holds only the list's digest and cannot be verified without it. Undefined for other records.
  * @throws {EngineError} RECORD_LIST
  */
-function ownListing({ payload }: LedgerRow, state: string): string | undefined {
-  if (summarizeStatement(payload).predicateType !== LARGE_PREDICATE_TYPE) return undefined;
-  return listingOf(readDecision(payload).set, listsIn(state));
-}
-
-/** Reads a kept checkpoint that covers the record. @throws {UsageError} if it is not of this ledger, or is older than the record */
-function readSavedCheckpoint(
-  { number }: LedgerRow,
-  file: string,
-  { origin, publicKey }: LedgerReader,
-): SignedCheckpoint {
-  const note = Buffer.from(readSource(file).bytes).toString('utf8');
-  const read = readCheckpoint(note);
-  if (read === undefined || read.origin !== origin || !isSignedBy(read, origin, publicKey))
-    throw new UsageError(
-      `${JSON.stringify(file)} is not a checkpoint of this ledger`,
-      'countersign records checkpoint prints the newest one',
-    );
-  if (number < read.size) return { size: read.size, root: read.root, note };
-  throw new UsageError(
-    `entry ${number} is not among the ${read.size} that ${JSON.stringify(file)} covers`,
-    'name a checkpoint that was signed after the record',
-  );
+async function ownListing(row: RecordRow, records: Records): Promise<string | undefined> {
+  if (summarizeStatement(row.payload).predicateType !== LARGE_PREDICATE_TYPE) return undefined;
+  return listingOf(readDecision(row.payload).set, await records.lists(row));
 }

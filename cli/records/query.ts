@@ -19,7 +19,7 @@ export const RECORD_QUERY_FLAGS: Flags = {
   type: {
     value: 'URI',
     multiple: true,
-    help: 'predicate type of the statement, or applied, delivery-event, drift, comparison or coverage-gap',
+    help: 'predicate type of the statement, or applied, delivery-event, drift, comparison, coverage-gap or project',
   },
   from: { value: 'TIME', help: 'only records since this day or RFC 3339 time' },
   to: { value: 'TIME', help: 'only records up to this day (to its end, UTC) or time' },

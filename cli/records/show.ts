@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `countersign records show`: prints one record of the ledger as text, as a Sigstore bundle, as its statement, or as its list of objects.
 
-import type { LedgerRow } from '../../attest/index.ts';
 import { orUndefined } from '../../base/error.ts';
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine, visible } from '../../base/escape/log.ts';
@@ -16,15 +15,15 @@ import {
 } from '../../engine/record/predicate.ts';
 import { relationsOf } from '../../engine/record/relations.ts';
 import { summarizeStatement } from '../../engine/record/summary.ts';
-import { listsIn } from '../../project/ledger/lists.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { formatOf } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import { withReader } from '../ledger/reading.ts';
+import type { RecordRow } from '../ledger/records.ts';
+import { ASKING_FLAGS } from '../server/flags.ts';
 import { appliedLines } from './applied.ts';
-import { recordName, rowNamed } from './named.ts';
+import { recordName, withRecord } from './named.ts';
 
 export const recordsShow: Command = {
   name: 'records show',
@@ -38,6 +37,7 @@ export const recordsShow: Command = {
       help: 'text (default); json: its Sigstore bundle; statement: the signed bytes; set: the list of its objects (set.txt)',
     },
     ...LEDGER_FLAGS,
+    ...ASKING_FLAGS,
   },
   run,
 };
@@ -45,11 +45,12 @@ export const recordsShow: Command = {
 async function run(args: Args, io: Io): Promise<ExitCode> {
   const name = recordName(args, 'records show');
   const format = formatOf(args, ['text', 'json', 'statement', 'set']);
-  const { row, bundle, lists, applied } = await withReader(args, async (reader, state) => {
-    const found = await rowNamed(name, { reader, state, io });
-    const applied = format === 'text' ? await appliedLines(found, { reader, state, io }) : [];
-    return { row: found, bundle: await reader.bundle(found), lists: listsIn(state), applied };
-  });
+  const { row, bundle, lists, applied } = await withRecord(name, { args, io }, async (found, records) => ({
+    row: found,
+    applied: format === 'text' ? await appliedLines(found, records) : [],
+    bundle: await records.bundle(found),
+    lists: format === 'set' ? await records.lists(found) : () => undefined,
+  }));
   if (format === 'json') io.out(`${jsonText(bundle)}\n`);
   else if (format === 'statement') io.out(`${Buffer.from(row.payload).toString('utf8')}\n`);
   else if (format === 'set') io.out(listingOf(decisionIn(row, name).set, lists));
@@ -58,7 +59,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 }
 
 /** @throws {UsageError} for a record that is not about a set of objects */
-function decisionIn({ payload }: LedgerRow, name: string): DecisionPredicate {
+function decisionIn({ payload }: RecordRow, name: string): DecisionPredicate {
   if (isDecisionType(summarizeStatement(payload).predicateType)) return readDecision(payload);
   throw new UsageError(
     `record ${JSON.stringify(name)} is not a decision, so it lists no objects`,
@@ -67,14 +68,14 @@ function decisionIn({ payload }: LedgerRow, name: string): DecisionPredicate {
 }
 
 /** How many objects a decision is about, and its relations to other records. */
-function detailsOf({ payload }: LedgerRow): readonly (readonly [string, string])[] {
+function detailsOf({ payload }: RecordRow): readonly (readonly [string, string])[] {
   const decided = isDecisionType(summarizeStatement(payload).predicateType) ? decisionOf(payload) : undefined;
   if (decided === undefined || decided instanceof EngineError) return [];
   const where = isLarge(decided.set) ? ', listed by --format set' : '';
   return [['objects', `${describeSetSize(decided.set)}${where}`], ...relationsOf(decided)];
 }
 
-function recordText(row: LedgerRow, keyId: string, applied: readonly string[]): string {
+function recordText(row: RecordRow, keyId: string, applied: readonly string[]): string {
   const { rules, ...summary } = summarizeStatement(row.payload);
   const lines = [
     ['index', String(row.number)],

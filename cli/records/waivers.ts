@@ -23,5 +23,5 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       `unexpected argument ${JSON.stringify(args.positionals[0])}`,
       'countersign waivers takes Decisions; this command reads the ledger',
     );
-  return listWaivers(args, io, (requested) => usesInLedger(requested, args, io));
+  return listWaivers(args, io, (requested, environment) => usesInLedger(requested, environment, args, io));
 }

@@ -3,7 +3,7 @@
 import { textAt } from '../../base/json/fields.ts';
 import { parseStrict } from '../../base/json/strict.ts';
 import type { ServerSettings } from '../../engine/config/server.ts';
-import { type Cluster, openAccess, clusterOf as readerOf } from '../../kube/access.ts';
+import { type Cluster, openAccess, openCluster, clusterOf as readerOf } from '../../kube/access.ts';
 import { type ClusterApi, openClusterApi } from '../../kube/api.ts';
 import { ClusterError } from '../../kube/error.ts';
 import { forwardTo } from '../../kube/forward.ts';
@@ -45,14 +45,23 @@ export async function forwardedAddress(
   };
 }
 
-/** Many users may not read the namespace `kube-system`. The server's key still proves the server to them. */
-export async function refuseOtherCluster(cluster: Cluster, uid: string | undefined): Promise<void> {
-  if (uid === undefined) return;
-  const bytes = await cluster.get('/api/v1/namespaces/kube-system').catch((error: unknown) => {
-    if (error instanceof ClusterError && error.code === 'CLUSTER_REFUSED') return 'refused' as const;
+/** The uid of the cluster of the current context; undefined if the user may not read it. Rejects with {ClusterError} CLUSTER_* */
+export const currentUid = async (args: Args, io: Io): Promise<string | undefined> =>
+  uidOf(await openCluster(kubeconfigOptions(args, io)));
+
+async function uidOf(cluster: Cluster): Promise<string | undefined> {
+  try {
+    const bytes = await cluster.get('/api/v1/namespaces/kube-system');
+    return textAt(bytes && parseStrict(bytes)?.value, 'metadata', 'uid') ?? '';
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'CLUSTER_REFUSED') return undefined;
     throw error;
-  });
-  if (bytes === 'refused' || textAt(bytes && parseStrict(bytes)?.value, 'metadata', 'uid') === uid) return;
+  }
+}
+
+/** Many users may not read the namespace `kube-system`. The server's key still proves the server to them. */
+async function refuseOtherCluster(cluster: Cluster, uid: string | undefined): Promise<void> {
+  if (uid === undefined || ((await uidOf(cluster)) ?? uid) === uid) return;
   throw new ClusterError(
     'CLUSTER_CONFIG',
     `the kubeconfig reaches ${JSON.stringify(cluster.server)}, which is not the cluster of the Project's server`,

@@ -115,7 +115,15 @@ function transmit(request: HttpRequest, { url, dial }: ServerAddress): Promise<H
 
 function failureOf(cause: unknown, resultName: string, hint: string): unknown {
   if (!(cause instanceof AttestError)) return cause;
-  if (cause.cause instanceof ClusterError) return cause.cause;
+  // A port-forward has failed. Callers try again while a server is unavailable, as during its restart.
+  if (cause.cause instanceof ClusterError) {
+    const { code, message, hint: own = hint } = cause.cause;
+    if (code !== 'CLUSTER_UNAVAILABLE') return cause.cause;
+    return new AttestError('SERVER_UNAVAILABLE', `the server gives no ${resultName}: ${message}`, {
+      cause,
+      hint: own,
+    });
+  }
   // `send` is shared with the client for registries, so an unusable response has a code that is named after them.
   const code = cause.code === 'REGISTRY_CONTENT' ? 'SERVER_ANSWER' : 'SERVER_UNAVAILABLE';
   return new AttestError(code, `the server gives no ${resultName}: ${cause.message}`, { cause, hint });
@@ -124,10 +132,6 @@ function failureOf(cause: unknown, resultName: string, hint: string): unknown {
 /** The error of the socket behind a failed request. Undefined if the server has responded. */
 export const socketErrorOf = (error: unknown): unknown =>
   error instanceof AttestError && error.cause instanceof AttestError ? error.cause.cause : undefined;
-
-/** The HTTP status of a request that the server has refused. */
-export const statusOf = (error: unknown): number | undefined =>
-  error instanceof AttestError && typeof error.cause === 'number' ? error.cause : undefined;
 
 /** The warnings of a server's answer, ready to print. No signature covers them, so they are escaped and cut. */
 export const warningsIn = (answer: unknown): readonly string[] =>
@@ -150,6 +154,6 @@ function refusalOf({ status, body }: HttpResponse, host: string, resultName: str
   return new AttestError(
     status >= 500 ? 'SERVER_UNAVAILABLE' : 'SERVER_REFUSED',
     `the server ${JSON.stringify(host)} gives no ${resultName}: ${status}${what}`,
-    { cause: status, ...(advice === '' ? {} : { hint: `the server says: ${advice}` }) },
+    advice === '' ? {} : { hint: `the server says: ${advice}` },
   );
 }

@@ -15,12 +15,10 @@ export const hasServer = (
   project !== undefined &&
   (environment === undefined ? serversOf(project)[0] : serverFor(project, environment)) !== undefined;
 
-/** The server of an environment. Without an environment, the Project must have only one server. @throws {UsageError} */
+/** The server of an environment. Without an environment, the first one. @throws {UsageError} */
 export function settingsFor(project: Project, environment: Environment | undefined): ServerSettings {
-  const [only, second] = environment === undefined ? serversOf(project) : [serverFor(project, environment)];
-  if (second !== undefined)
-    throw new UsageError('the Project has several servers', 'choose one by an environment, with --env NAME');
-  if (only !== undefined) return only;
+  const settings = environment === undefined ? serversOf(project)[0] : serverFor(project, environment);
+  if (settings !== undefined) return settings;
   const about = environment === undefined ? '' : ` for environment ${JSON.stringify(environment.name)}`;
   throw new UsageError(
     `the Project has no server${about}`,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags of commands that call a server.
-import type { Flags } from '../args.ts';
+import { type Flags, withTopic } from '../args.ts';
 
 /** The caller's credential, and the cluster for a port-forward. A command that has one of these flags already keeps its own. */
 export const SERVER_FLAGS = {
@@ -16,3 +16,6 @@ export const SERVER_FLAGS = {
   kubeconfig: { value: 'FILE', help: 'kubeconfig of the cluster (default: KUBECONFIG, or ~/.kube/config)' },
   context: { value: 'NAME', help: 'context of the kubeconfig (default: the current one)' },
 } as const satisfies Flags;
+
+/** The same flags below a heading of their own. */
+export const ASKING_FLAGS = withTopic("the Project's server", SERVER_FLAGS);

@@ -3,17 +3,18 @@
 import { readPublicKey } from '../../attest/sign/key.ts';
 import { errorField } from '../../base/error.ts';
 import type { Environment } from '../../engine/config/project.ts';
-import type { ServerSettings } from '../../engine/config/server.ts';
+import { type ServerSettings, serversOf } from '../../engine/config/server.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
-import { forwardedAddress } from './cluster.ts';
+import { UsageError } from '../exit.ts';
+import { currentUid, forwardedAddress } from './cluster.ts';
 import { type Connection, type ServerAddress, socketErrorOf } from './connection.ts';
 import { type CallerContext, type Credential, chooseCredential } from './credential.ts';
 import { settingsFor } from './find.ts';
 import { provenConnection } from './proof.ts';
 import type { Server, ServerCalls, ServerRequest } from './server.ts';
 
-/** `environment` may be absent if the Project has only one server. */
+/** Without `environment` it is the Project's only server, or else the one in the cluster of the current context. */
 type ServerChoice = CallerContext & { readonly environment?: Environment | undefined };
 
 /**
@@ -26,7 +27,7 @@ export async function openServer(choice: ServerChoice): Promise<Server & ServerC
     args,
     io,
   } = choice;
-  const settings = settingsFor(project, choice.environment);
+  const settings = await settingsOf(choice);
   const file = args.text('trust');
   const trust = file === undefined ? trustOf(project) : readTrustFile(file);
   const address = { ...(await addressOf(settings, choice)), ca: settings.ca };
@@ -41,6 +42,7 @@ export async function openServer(choice: ServerChoice): Promise<Server & ServerC
     return connection;
   };
   let current: Promise<Connection> | undefined = Promise.resolve(await connect());
+  let isClosed = false;
   let credential: Promise<Credential> | undefined;
 
   /** After a failure of the network the server must prove itself again, because its pod or its CA may have changed. */
@@ -72,12 +74,32 @@ export async function openServer(choice: ServerChoice): Promise<Server & ServerC
       const authorization = await (await credential)(request);
       // The second attempt has the same signature, so a server that has acted on the first one refuses it.
       return attempt(request, authorization).catch((error: unknown) => {
-        if (errorField(socketErrorOf(error), 'code') === undefined) throw error;
+        if (isClosed || errorField(socketErrorOf(error), 'code') === undefined) throw error;
         return attempt(request, authorization);
       });
     },
-    close: async () => (await current?.catch(() => undefined))?.close(),
+    async close() {
+      isClosed = true;
+      (await current?.catch(() => undefined))?.close();
+    },
   };
+}
+
+async function settingsOf({
+  found: { project },
+  environment,
+  args,
+  io,
+}: ServerChoice): Promise<ServerSettings> {
+  const all = serversOf(project);
+  if (environment !== undefined || all.length <= 1) return settingsFor(project, environment);
+  const uid = await currentUid(args, io);
+  const current = all.find((one) => uid !== undefined && one.uid === uid);
+  if (current !== undefined) return current;
+  throw new UsageError(
+    'the Project has several servers, and the current context shows none of their clusters',
+    'choose the cluster with --context NAME, or an environment with --env NAME',
+  );
 }
 
 async function addressOf(settings: ServerSettings, { args, io }: CallerContext): Promise<ServerAddress> {

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // `status` without `--server`: builds the web UI's overview on this machine, from the Project and the ledger. Each function rejects with
 // {AttestError} LEDGER_* | TRUST_*, or {EngineError} PROJECT_* | ENVIRONMENT_UNKNOWN
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { DATABASE } from '../../attest/ledger/files.ts';
 import { environmentNamed } from '../../engine/config/project.ts';
 import { RECORD_FILE } from '../../engine/delivery/bundle/files.ts';
 import { claimedStatement } from '../../engine/delivery/bundle/record.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
-import { type LedgerLocation, openRows } from '../../project/ledger/location.ts';
+import { hasLedgerFiles, type LedgerLocation, openRows } from '../../project/ledger/location.ts';
 import { findProject, type LoadedProject } from '../../project/project.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
 import type { History } from '../../reports/summary/history.ts';
@@ -38,7 +35,7 @@ export const localDrift = (args: Args, io: Io, environment: string): Promise<Env
 
 /** Whether there should be a ledger. A folder that a flag names must have one, or a misspelt name would look like a quiet day. */
 export const expectsLedger = (args: Args, place: LedgerLocation): boolean =>
-  args.has('state') || place.url !== undefined || existsSync(join(place.state, DATABASE));
+  args.has('state') || place.url !== undefined || hasLedgerFiles(place);
 
 async function withSources<T>(args: Args, io: Io, read: (sources: LocalSources) => Promise<T>): Promise<T> {
   const installation = findInstallation();

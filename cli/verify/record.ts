@@ -41,7 +41,7 @@ export const verifyRecordCommand: Command = {
   flags: {
     trust: {
       value: 'FILE',
-      help: 'keys and logs that you trust, such as trust.json of a state folder (default: those of --project)',
+      help: 'keys and logs that you trust, such as trust.json of a state folder (default: those of --project, or of countersign.yaml in this folder if it has a server)',
     },
     manifests: {
       value: 'PATH',
@@ -122,8 +122,9 @@ const HINTS = {
 } as const;
 
 /** The trusted keys and logs: those of `--trust`, else those of the Project, which limits each key to its environments. */
-export function trustFromFileOrProject(file: string | undefined, project: Project | undefined): Trust {
+export function trustFromFileOrProject(file: string | undefined, named: Project | undefined): Trust {
   if (file !== undefined) return readTrustFile(file);
+  const project = named ?? servedProject();
   if (project?.trust !== undefined)
     return readTrust({
       apiVersion: 'countersign.dev/v1alpha1',
@@ -132,6 +133,12 @@ export function trustFromFileOrProject(file: string | undefined, project: Projec
       logs: project.trust.logs ?? [],
     });
   throw new UsageError('--trust is missing', 'name the keys and logs you trust: --trust trust.json');
+}
+
+/** The Project of this folder, if `install` has written its server's keys into it. */
+function servedProject(): Project | undefined {
+  const project = findProject(undefined, openYamlReader(findInstallation().toolchain))?.project;
+  return project?.server === undefined ? undefined : project;
 }
 
 interface Verification {

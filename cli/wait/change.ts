@@ -12,14 +12,15 @@ import { readDecision } from '../../engine/record/predicate.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
 import { isChangeArchive, readChange } from '../../project/changes/read.ts';
 import { verifyChange } from '../../project/changes/verify.ts';
-import { listsIn } from '../../project/ledger/lists.ts';
 import { statementFiles } from '../../project/people/statements.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import { type DecisionRecord, readRecorded, recordedFrom } from '../../reports/ledger/recorded.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
-import { withReader, withSearch } from '../ledger/reading.ts';
+import { type Records, withLocalRecords } from '../ledger/records.ts';
+import { serverRecords } from '../server/records.ts';
+import type { Server } from '../server/server.ts';
 
 /** The change that is followed, as its record states it. */
 export interface FollowedChange extends AwaitedSet {
@@ -41,12 +42,29 @@ type LoadedRecord = Pick<DecisionRecord, 'decision' | 'statement' | 'lists'> & {
  * Reads the change from the argument, or else takes the newest allow of the ledger. Its record is not verified here.
  * @throws {UsageError} @throws {EngineError} INPUT_UNREADABLE | CHANGE_SHAPE | RECORD_* @throws {AttestError} LEDGER_*
  */
-export async function findFollowedChange(args: Args, environment: string, io: Io): Promise<FollowedChange> {
+export async function findFollowedChange(
+  args: Args,
+  environment: string,
+  io: Io,
+  server?: Server,
+): Promise<FollowedChange> {
   const [path, second] = args.positionals;
   if (second !== undefined)
     throw new UsageError('wait follows one change', 'name one change bundle or one record');
-  const { decision, statement, lists, files } =
-    path === undefined ? await newestAllow(args, environment, io) : readFrom(path);
+  const newest = (records: Records): Promise<LoadedRecord> => newestAllow(records, environment, io);
+  if (path !== undefined) return followedChangeOf(readFrom(path), environment, args);
+  const record = await (server === undefined
+    ? withLocalRecords(args, io, newest)
+    : newest(serverRecords(server)));
+  return followedChangeOf(record, environment, args);
+}
+
+/** @throws {UsageError} if the record is about something else @throws {EngineError} RECORD_LIST */
+export function followedChangeOf(
+  { decision, statement, lists, files }: LoadedRecord,
+  environment: string,
+  args: Args,
+): FollowedChange {
   const { id, time, verdict, phase, scope, set } = decision;
   if (phase !== 'check' || scope.environment !== environment)
     throw new UsageError(
@@ -78,22 +96,19 @@ function readFrom(path: string): LoadedRecord {
   );
 }
 
-async function newestAllow(args: Args, environment: string, io: Io): Promise<LoadedRecord> {
+async function newestAllow(records: Records, environment: string, io: Io): Promise<LoadedRecord> {
   const terms = Object.entries({ phase: 'check', verdict: 'allow', environment }).map(([name, value]) => [
     { name, value },
   ]);
-  return withReader(args, async (reader, state) => {
-    const { rows } = await withSearch({ reader, state, io }, (search) => search.page({ terms, limit: 1 }));
-    const statement = rows[0]?.payload;
-    if (statement === undefined)
-      throw new UsageError(
-        `the ledger has no allowed check for environment ${JSON.stringify(environment)}`,
-        'name the change bundle or the record to wait for',
-      );
-    const decision = readDecision(statement);
-    io.err(`note: following the newest allowed check, ${decision.id} of ${decision.time}\n`);
-    return { decision, statement, lists: listsIn(state) };
-  });
+  const [row] = (await records.page({ terms, limit: 1 })).rows;
+  if (row === undefined)
+    throw new UsageError(
+      `the ledger has no allowed check for environment ${JSON.stringify(environment)}`,
+      'name the change bundle or the record to wait for',
+    );
+  const decision = readDecision(row.payload);
+  io.err(`note: following the newest allowed check, ${decision.id} of ${decision.time}\n`);
+  return { decision, statement: row.payload, lists: await records.lists(row) };
 }
 
 /**
@@ -102,7 +117,7 @@ async function newestAllow(args: Args, environment: string, io: Io): Promise<Loa
  * @throws {UsageError} without a change bundle or a Project
  */
 export async function approvalRefusal(
-  { files, environment }: FollowedChange,
+  { files, environment }: Pick<FollowedChange, 'files' | 'environment'>,
   {
     found,
     cluster,

@@ -4,6 +4,7 @@ import { durationMs } from '../../engine/config/delivery.ts';
 import { type Args, excluding, type Flags, needing, withTopic } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import { POSTGRES_FLAG } from '../flags/ledger.ts';
+import { SERVER_FLAGS } from '../server/flags.ts';
 
 export const WAIT_FLAGS: Flags = {
   env: { value: 'NAME', help: 'environment that the change is for' },
@@ -21,11 +22,12 @@ export const WAIT_FLAGS: Flags = {
     help: 'text (default), json or junit, to standard output or to a file',
   },
   ...withTopic('statements of the webhook', {
-    server: { value: 'URL', help: 'https URL of the webhook, which is asked for its statements' },
-    ...needing(['server'], {
-      'server-ca': { value: 'FILE', help: 'CA certificates (PEM) that prove the server' },
-      'id-token': { value: 'NAME', help: 'environment variable or file with the id token of the job' },
-    }),
+    server: {
+      value: 'URL',
+      help: 'https URL of the webhook, which is asked for its statements (default: the server of the Project)',
+    },
+    'server-ca': { value: 'FILE', needs: ['server'], help: 'CA certificates (PEM) that prove the server' },
+    ...SERVER_FLAGS,
     ...excluding('server', {
       state: {
         value: 'DIR',
@@ -51,8 +53,6 @@ export const WAIT_FLAGS: Flags = {
         help: 'commit, digest or chart version to wait for (default: the revision in the record)',
       },
       'read-only': { help: 'only read the status, and do not ask for a reconciliation' },
-      kubeconfig: { value: 'FILE', help: 'kubeconfig of the cluster (default: the one that kubectl uses)' },
-      context: { value: 'NAME', help: 'context of the kubeconfig (default the current one)' },
     }),
     receiver: {
       value: 'URL',

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the ledger from flags and the Project, and opens it for reading.
-import { resolve } from 'node:path';
-import { drainJournal, openFileRows, type RowReader } from '../../attest/index.ts';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { AttestError, drainJournal, openFileRows, type RowReader } from '../../attest/index.ts';
+import { DATABASE } from '../../attest/ledger/files.ts';
 import { isDatabaseAddress } from '../../attest/ledger/postgres/address.ts';
 import { drainPostgres, openPostgresRows } from '../../attest/ledger/postgres/index.ts';
 import { type LoadedProject, stateOf } from '../project.ts';
@@ -16,6 +18,8 @@ export interface LedgerLocation {
   readonly spool?: string;
   /** When old records move to separate files (parts), are archived and are removed. A ledger in PostgreSQL has no such settings. */
   readonly parts?: PartSettings;
+  /** Set if the Project has a server, and the caller names no ledger. The folder is then missing on most machines. */
+  readonly isServed?: true;
 }
 
 /**
@@ -37,6 +41,7 @@ export function locateLedger(
     );
   return {
     state,
+    ...(found?.project.server !== undefined && (stated.state ?? url) === undefined && { isServed: true }),
     ...(url === undefined ? { parts: partSettings(found?.project, found?.directory ?? '.') } : { url }),
     ...(ledger?.onFailure !== 'spool' || found === undefined
       ? {}
@@ -44,11 +49,21 @@ export function locateLedger(
   };
 }
 
+export const hasLedgerFiles = ({ state }: LedgerLocation): boolean => existsSync(join(state, DATABASE));
+
 /**
  * Opens the rows of a ledger for reading, with everything that was recorded so far.
  * Rejects with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT | LEDGER_FULL | KEY_…
  */
 export async function openRows(place: LedgerLocation): Promise<RowReader> {
+  if (place.isServed && !hasLedgerFiles(place))
+    throw new AttestError(
+      'LEDGER_UNAVAILABLE',
+      "this command needs the ledger's files, which are on the server",
+      {
+        hint: "run it in the server's pod with kubectl exec and --state /state, or name a copy of the server's state folder with --state DIR, or its database with --ledger URL; see docs/operate/server.md#commands-that-need-the-ledgers-files",
+      },
+    );
   // A server's newest records become readable only about a second later. Draining adds them now.
   if (place.url === undefined) await drainJournal(place.state);
   else await drainPostgres(place.url, place.state);

@@ -149,6 +149,12 @@ export const SUITES: readonly Suite[] = [
     about: ['ui/cluster', 'ui/deployments', 'ui/server', 'test/cluster/pages'],
     minutes: 5,
   }),
+  cluster({
+    name: 'commands reach the server by a port-forward',
+    parts: ['forward'],
+    about: ['cli/server', 'kube', 'attest/requests'],
+    minutes: 2,
+  }),
   {
     name: 'container image',
     command: suite('container'),

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Command } from '../../cli/args.ts';
 import { COMMANDS } from '../../cli/commands.ts';
+import { SERVER_FLAGS } from '../../cli/server/flags.ts';
 import { countersign } from './world.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'countersign-idle-'));
@@ -283,6 +284,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report vsa': 'trust project env cluster key state ledger out',
   'verify change': 'project env cluster at approvals no-policies format',
   wait: 'env project cluster timeout grace format server trust flux argo-cd ready',
+  install: 'local remove project cluster kubeconfig context timeout',
   demo: 'keep projects no-open',
   protect: 'approvers need deployers env refresh-keys project',
   adopt: 'env project out namespaces without kubeconfig context cluster',
@@ -350,6 +352,16 @@ const OF_RENDERING =
   'values set set-string set-file release namespace kube-version api-versions include-crds from values-from chart root'.split(
     ' ',
   );
+/** The flags for the Project's server. `refuseServerFlags` refuses them in a run that does not ask it. */
+const OF_SERVER = Object.keys(SERVER_FLAGS);
+const ASKING = [
+  'audit',
+  'explain',
+  'publish',
+  'status',
+  'wait',
+  ...['list', 'show', 'export', 'prove'].map((verb) => `records ${verb}`),
+];
 /** Whose languages are told apart with the flags themselves, or by all commands alike. */
 const OF_LANGUAGE = ['v0-compatible', 'v1-compatible', 'all-policy-namespaces'];
 
@@ -359,6 +371,7 @@ describe('every flag', () => {
       flag.needs !== undefined ||
       flag.excludes !== undefined ||
       OF_LANGUAGE.includes(name) ||
+      (ASKING.includes(command) && OF_SERVER.includes(name)) ||
       (['check', 'render', 'approve', 'reject'].includes(command) && OF_RENDERING.includes(name)) ||
       (ALWAYS[command] ?? '').split(' ').includes(name) ||
       CASES.some(([ofCommand, ofFlag]) => ofCommand === command && ofFlag === name) ||

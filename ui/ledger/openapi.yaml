@@ -38,6 +38,36 @@ paths:
         '401': {$ref: '#/components/responses/Refused'}
         '403': {$ref: '#/components/responses/Refused'}
         '503': {$ref: '#/components/responses/Refused'}
+  /v1/records/search:
+    get:
+      operationId: searchRecords
+      summary: Returns the signed records that match, the newest first
+      description: >-
+        `countersign records` and `countersign explain` use this route. A page may be shorter than `limit`, or empty, and still have `next`.
+      parameters:
+        - name: terms
+          in: query
+          description: >-
+            Lists of `{"name", "value"}` in JSON. A record must match one term of every list. The names are `id`, `type`, `phase`,
+            `verdict`, `environment`, `actor`, `rule`, `artefact` and `set`.
+          schema: {type: string}
+        - {name: from, in: query, description: 'The earliest time: RFC 3339, or a date in UTC.', schema: {type: string}}
+        - {name: to, in: query, description: 'The latest time: RFC 3339, or a date in UTC.', schema: {type: string}}
+        - {name: limit, in: query, description: 'The size of a page, of which at most 250 are returned.', schema: {type: integer, minimum: 1, default: 50}}
+        - {name: before, in: query, description: The value of `next` from the page before., schema: {type: integer, minimum: 0}}
+        - {name: entry, in: query, description: Returns only this entry instead of a search., schema: {type: integer, minimum: 0}}
+        - {name: checkpoint, in: query, description: 'What the proofs lead to: `newest`, or the text of a checkpoint. By default the first one that holds the record.', schema: {type: string}}
+        - {name: listing, in: query, description: 'With the `entry` of a decision, also returns its list of objects.', schema: {enum: ['true']}}
+      responses:
+        '200':
+          description: One page.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/RecordPage'}
+        '400': {$ref: '#/components/responses/Refused'}
+        '401': {$ref: '#/components/responses/Refused'}
+        '403': {$ref: '#/components/responses/Refused'}
+        '503': {$ref: '#/components/responses/Refused'}
   /v1/records/{entry}:
     get:
       operationId: getRecord
@@ -66,6 +96,22 @@ components:
         records:
           type: array
           items: {$ref: '#/components/schemas/RecordEntry'}
+        next: {type: integer, description: The value of `before` for the next page. Absent on the last page.}
+    RecordPage:
+      type: object
+      additionalProperties: false
+      required: [records]
+      properties:
+        records:
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [entry, record]
+            properties:
+              entry: {type: integer, description: 'The number in the ledger, from 0.'}
+              record: {$ref: '#/components/schemas/RecordBundle'}
+              listing: {type: string, description: The text of `set.txt`.}
         next: {type: integer, description: The value of `before` for the next page. Absent on the last page.}
     RecordEntry:
       type: object

@@ -3,6 +3,7 @@
 import type { Request, Response } from 'express';
 import { isProofNonce, signProof } from '../../attest/requests/index.ts';
 import type { Signer } from '../../attest/sign/key.ts';
+import { oneAtATime } from '../../base/async.ts';
 import { WebhookError } from '../error.ts';
 import { refuse } from '../http/reply.ts';
 
@@ -20,7 +21,7 @@ export function proofRoute({
   authorities,
 }: ProofSettings): (request: Request, response: Response) => Promise<void> {
   let waiting = 0;
-  let last: Promise<unknown> = Promise.resolve();
+  const inTurn = oneAtATime();
   return async (request, response) => {
     const { nonce } = request.query;
     if (typeof nonce !== 'string' || !isProofNonce(nonce))
@@ -38,12 +39,9 @@ export function proofRoute({
         new WebhookError('SERVER_BUSY', `${MOST_WAITING} proofs are waiting`, { hint: 'try again' }),
       );
     waiting += 1;
-    const proof = last.then(() => signProof(nonce, authorities(), signer));
-    last = proof
-      .catch(() => undefined)
-      .finally(() => {
-        waiting -= 1;
-      });
+    const proof = inTurn(() => signProof(nonce, authorities(), signer)).finally(() => {
+      waiting -= 1;
+    });
     response.set('cache-control', 'no-store').json(await proof);
   };
 }

@@ -89,6 +89,16 @@ function keyOf({ publicKey }: LedgerIdentity): KeyObject {
   }
 }
 
+/** Reads a checkpoint that somebody has saved; undefined unless this ledger has signed it. */
+export function keptCheckpoint(
+  note: string,
+  { origin, publicKey }: LedgerReader,
+): SignedCheckpoint | undefined {
+  const read = readCheckpoint(note);
+  const isOwn = read?.origin === origin && isSignedBy(read, origin, publicKey);
+  return isOwn ? { size: read.size, root: read.root, note } : undefined;
+}
+
 /** Reads a stored note and verifies it with the key of its log. @throws {AttestError} LEDGER_CORRUPT */
 export function checkpointOf(
   { size, note }: StoredCheckpoint,

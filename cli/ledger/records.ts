@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+// The records that commands list, show and export: those of a ledger that this machine can open, or those of the Project's server.
+import {
+  AttestError,
+  type LedgerReader,
+  type LedgerRow,
+  type LedgerSearch,
+  type SearchQuery,
+  type SigstoreBundle,
+} from '../../attest/index.ts';
+import { keptCheckpoint } from '../../attest/ledger/reading/reader.ts';
+import type { FindList } from '../../engine/record/listing.ts';
+import { readSource } from '../../project/files/read.ts';
+import { listsIn } from '../../project/ledger/lists.ts';
+import type { Args } from '../args.ts';
+import { UsageError } from '../exit.ts';
+import type { Io } from '../io.ts';
+import { askedProject, withAskedServer } from '../server/asked.ts';
+import type { Server } from '../server/server.ts';
+import { findLedger } from './locate.ts';
+import { currentSearch, withReader } from './reading.ts';
+
+/** A statement with its index in the ledger. */
+export type RecordRow = Pick<LedgerRow, 'number' | 'payload'>;
+
+export interface Records {
+  /** Absent for a ledger that is opened directly. */
+  readonly server?: Server;
+  /** The newest matches first. `next` is the value of `before` for the next page. */
+  page(
+    query: SearchQuery,
+  ): Promise<{ readonly rows: readonly RecordRow[]; readonly next?: number | undefined }>;
+  /** Rejects with {AttestError} RECORD_UNKNOWN */
+  entry(index: number): Promise<RecordRow>;
+  /** The record with its proof. By default the proof leads to the first checkpoint that holds it. */
+  bundle(row: RecordRow, checkpoint?: 'newest' | { readonly file: string }): Promise<SigstoreBundle>;
+  /** Finds the list of objects of a large record. */
+  lists(row: RecordRow): Promise<FindList>;
+}
+
+/** Opens the Project's server if no flag names a ledger, and otherwise that ledger. Closes it when the work is done. */
+export async function withRecords<T>(args: Args, io: Io, work: (records: Records) => Promise<T>): Promise<T> {
+  const found = askedProject(args, findLedger(args).found);
+  if (found === undefined) return withLocalRecords(args, io, work);
+  const { serverRecords } = await import('../server/records.ts');
+  return withAskedServer(found, args, io, (server) => work(serverRecords(server)));
+}
+
+/** Opens the ledger that the flags or the Project name. Its search index is opened with the first search. */
+export function withLocalRecords<T>(args: Args, io: Io, work: (records: Records) => Promise<T>): Promise<T> {
+  return withReader(args, async (reader, state) => {
+    let search: LedgerSearch | undefined;
+    const records: Records = {
+      page: async (query) => {
+        search ??= await currentSearch({ reader, state, io });
+        return search.page(query);
+      },
+      entry: (index) => entryOf(reader, index),
+      bundle: async ({ number }, checkpoint) => {
+        const kept =
+          typeof checkpoint === 'object' ? savedCheckpoint(number, checkpoint.file, reader) : undefined;
+        return reader.bundle(
+          await entryOf(reader, number),
+          checkpoint === 'newest' ? await reader.newest() : kept,
+        );
+      },
+      lists: async () => listsIn(state),
+    };
+    return work(records).finally(() => search?.close());
+  });
+}
+
+async function entryOf(reader: LedgerReader, index: number): Promise<LedgerRow> {
+  const [row] = await reader.rows.entries(index, index + 1);
+  if (row !== undefined) return row;
+  const rule = (await reader.removedBy())(index);
+  throw unknownRecord(
+    rule === undefined
+      ? `there is no entry ${index}`
+      : `entry ${index} was removed by the rule ${JSON.stringify(rule)}`,
+  );
+}
+
+export const unknownRecord = (message: string): AttestError =>
+  new AttestError('RECORD_UNKNOWN', message, {
+    hint: 'countersign records list shows the records; only checks with --record are stored',
+  });
+
+/** Reads a kept checkpoint that covers the record. @throws {UsageError} if it is not of this ledger, or is older than the record */
+function savedCheckpoint(index: number, file: string, reader: LedgerReader) {
+  const kept = keptCheckpoint(Buffer.from(readSource(file).bytes).toString('utf8'), reader);
+  if (kept === undefined)
+    throw new UsageError(
+      `${JSON.stringify(file)} is not a checkpoint of this ledger`,
+      'countersign records checkpoint prints the newest one',
+    );
+  if (index < kept.size) return kept;
+  throw new UsageError(
+    `entry ${index} is not among the ${kept.size} that ${JSON.stringify(file)} covers`,
+    'name a checkpoint that was signed after the record',
+  );
+}
