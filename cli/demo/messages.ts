@@ -19,8 +19,13 @@ The one-time address only views. To approve, choose "Log in" on any page, and th
 Try these commands in another terminal:
     ${oneLine(commandLine(['cd', folder]))}
     countersign status
+    countersign explain images.registry
+    countersign approvers --env production
     countersign records verify
     ${verifyCommand(RELEASED)}
+
+To approve as bob there, without a browser:
+    countersign approve ${recordFile(WAITING)} --env production --key keys/bob.pem
 
 Ctrl-C ends the demo${isKept ? '. The same command opens this example again' : ' and removes its folder'}.
 `;

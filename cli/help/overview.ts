@@ -13,13 +13,13 @@ const MORE: readonly Row[] = [
   ['countersign --version', 'prints the version'],
 ];
 
-/** The help without a command: what to begin with, then the other commands by task. */
+/** The help without a command: the everyday commands, and with `--help all` the others by task. */
 export function overview({ columns, isAll }: HelpOptions): string {
   const sections = Object.entries(TASKS).flatMap(([task, title]) => {
     const rows = Object.entries(COMMANDS)
       .filter(([, command]) => command.task === task)
       .map(([name, { summary }]): Row => [name, summary]);
-    return rows.length === 0 ? [] : ['', `${title}:`, ...twoColumns(isAll ? rows : families(rows), columns)];
+    return isAll || task === 'start' ? ['', `${title}:`, ...twoColumns(rows, columns)] : [];
   });
   return [
     ...wrap('What was approved is what was applied, and anyone can check it later.', columns),
@@ -30,14 +30,6 @@ export function overview({ columns, isAll }: HelpOptions): string {
     ...twoColumns(MORE, columns),
     '',
   ].join('\n');
-}
-
-/** Commands that share their first word become one row, which names their second words. */
-function families(rows: readonly Row[]): readonly Row[] {
-  const byWord = Map.groupBy(rows, ([name]) => name.split(' ')[0] ?? '');
-  return [...byWord].flatMap(([word, group]): readonly Row[] =>
-    group.length === 1 ? group : [[word, group.map(([name]) => name.slice(word.length + 1)).join(', ')]],
-  );
 }
 
 /** The help of a first word that several commands share, such as `policy`. Undefined if none do. */

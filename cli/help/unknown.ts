@@ -14,14 +14,14 @@ export function unknownCommand(argv: readonly string[]): UsageError {
   if (first.startsWith('-'))
     return new UsageError(
       `the command must come first, before ${JSON.stringify(first)}`,
-      'countersign COMMAND [flags]; countersign --help lists the commands',
+      'countersign COMMAND [flags]; countersign --help all lists the commands',
     );
   const word = family.length > 0 ? argv.slice(0, 2).join(' ') : first;
   const meant = family.length > 0 ? sameFamily(first, second, family) : anyCommand(first);
   const hint =
     family.length > 0
       ? `commands are ${family.join(', ')}`
-      : (pathHint(first) ?? 'countersign --help lists the commands');
+      : (pathHint(first) ?? 'countersign --help all lists the commands');
   return new UsageError(
     `unknown command ${JSON.stringify(word)}`,
     meant === undefined ? hint : `did you mean countersign ${meant}?`,

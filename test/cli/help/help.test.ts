@@ -141,9 +141,9 @@ describe('a misspelt command line', () => {
     [
       '--env x',
       'the command must come first, before "--env"',
-      'countersign COMMAND [flags]; countersign --help lists the commands',
+      'countersign COMMAND [flags]; countersign --help all lists the commands',
     ],
-    ['xyzzy', 'unknown command "xyzzy"', 'countersign --help lists the commands'],
+    ['xyzzy', 'unknown command "xyzzy"', 'countersign --help all lists the commands'],
     ['check . --polcy x', 'unknown flag "--polcy"', 'did you mean --policy? see countersign check --help'],
     ['check . -policy x', 'unknown flag "-policy"', 'did you mean --policy?'],
     ['check . --policy', '--policy needs a value', 'see countersign check --help'],
