@@ -89,37 +89,28 @@ const essence = (line: string): string => line.replace(/^\s+(?=#|$)/, '').replac
 const pairsOf = (base: readonly string[], other: readonly string[]): ReadonlyMap<number, number> =>
   new Map(commonLines(base.map(essence), other.map(essence), MAX_COMPARISONS));
 
-/** A three-way merge: `original` with the changes that lead from `base` to `changed`. */
+/** A three-way merge: the lines of `changed`, in which each part of `base` that the edit left alone is written as in `original`. */
 function merge(
   base: readonly string[],
   original: readonly string[],
   changed: readonly string[],
 ): readonly string[] {
-  const inOriginal = pairsOf(base, original);
-  const kept = [...commonLines(base, changed, MAX_COMPARISONS), [base.length, changed.length] as const];
+  const inChanged = new Map(commonLines(base, changed, MAX_COMPARISONS));
   const lines: string[] = [];
-  let [b, o, c] = [0, 0, 0];
-  for (const [nextB, nextC] of kept) {
-    const nextO = nextB === base.length ? original.length : inOriginal.get(nextB);
-    if (nextO === undefined) continue;
-    lines.push(
-      ...mergePart(base.slice(b, nextB), original.slice(o, nextO), changed.slice(c, nextC)),
-      ...original.slice(nextO, nextO + 1),
-    );
-    [b, o, c] = [nextB + 1, nextO + 1, nextC + 1];
+  let done = 0;
+  const restore = (from: number, to: number, own: readonly string[]): void => {
+    const start = inChanged.get(from) ?? done;
+    if (!base.slice(from, to).every((_, index) => inChanged.get(from + index) === start + index)) return;
+    lines.push(...changed.slice(done, start), ...own);
+    done = start + to - from;
+  };
+  // A part is a line that the printer keeps, or the lines between two of them, such as a list that it puts on one line.
+  let [b, o] = [0, 0];
+  for (const [nextB, nextO] of pairsOf(base, original)) {
+    restore(b, nextB, original.slice(o, nextO));
+    restore(nextB, nextB + 1, original.slice(nextO, nextO + 1));
+    [b, o] = [nextB + 1, nextO + 1];
   }
-  return lines;
-}
-
-/** Merges the lines between two lines that all three texts share. If the edit only adds lines around them, the original stays. */
-function mergePart(
-  base: readonly string[],
-  original: readonly string[],
-  changed: readonly string[],
-): readonly string[] {
-  const at = changed.findIndex((_, index) =>
-    isDeepStrictEqual(changed.slice(index, index + base.length), base),
-  );
-  if (base.length === 0) return [...changed, ...original];
-  return at < 0 ? changed : [...changed.slice(0, at), ...original, ...changed.slice(at + base.length)];
+  restore(b, base.length, original.slice(o));
+  return [...lines, ...changed.slice(done)];
 }

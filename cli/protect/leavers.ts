@@ -2,7 +2,7 @@
 // Removes the people who lose their last role. A revocation in the Project's folder that no longer verifies would deny every change, so its
 // signer stays, with keys that end now. A server needs no such care, because it remembers who signed its statements.
 import { parseSshKey } from '../../attest/ssh/index.ts';
-import { isRecord } from '../../base/json/fields.ts';
+import { isRecord, textAt } from '../../base/json/fields.ts';
 import { RESTRICTING_KINDS } from '../../engine/approvals/unverified.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
 import { isAmong, type Person } from '../../engine/config/people.ts';
@@ -88,9 +88,17 @@ function retired(
   if (ssh === undefined) return settings;
   const { trust = {} } = settings;
   const { keys = [] } = trust;
+  const prefix = formerPrefix(person.name, environment);
+  const taken = Math.max(
+    0,
+    ...(person.keys ?? []).map((one) => (one.startsWith(prefix) ? Number(one.slice(prefix.length)) : 0)),
+  );
+  // The first entry for a use decides, and a deployer still asks for waivers.
+  const deployers = settings.environments.find(({ name }) => name === environment)?.deployers;
+  const uses = isAmong(person, peopleAmong(deployers)) ? ['approval'] : ['approval', 'waiver'];
   const entries = ssh.map((line, index) => ({
-    name: `${person.name}-former-${keys.length + index + 1}`,
-    uses: ['approval', 'waiver'],
+    name: `${prefix}${taken + index + 1}`,
+    uses,
     environments: [environment],
     notAfter: now.toISOString(),
     publicKey: parseSshKey(line).line,
@@ -100,5 +108,29 @@ function retired(
     ...settings,
     people: withPerson(settings.people ?? [], { ...(isNeeded ? person : rest), keys: names }),
     trust: { ...trust, keys: [...keys, ...entries] },
+  };
+}
+
+const formerPrefix = (person: string, environment: string): string => `${person} formerly in ${environment} `;
+
+/** Drops the ended keys of approvers who have returned with the same keys. The ended entries would hide the valid ones. */
+export function withReturners(settings: Settings, environment: Environment): Settings {
+  const { people = [], trust } = settings;
+  const returned = people.filter((one) => isAmong(one, [approversGroup(environment)]));
+  const isBack = (entry: unknown): boolean =>
+    returned.some(
+      ({ name, ssh = [] }) =>
+        textAt(entry, 'name')?.startsWith(formerPrefix(name, environment.name)) &&
+        ssh.some((line) => parseSshKey(line).line === textAt(entry, 'publicKey')),
+    );
+  const dropped = (trust?.keys ?? []).filter(isBack).map((entry) => textAt(entry, 'name'));
+  if (dropped.length === 0) return settings;
+  return {
+    ...settings,
+    trust: { ...trust, keys: trust?.keys?.filter((entry) => !isBack(entry)) ?? [] },
+    people: people.map(({ keys, ...person }) => {
+      const rest = keys?.filter((name) => !dropped.includes(name)) ?? [];
+      return rest.length === 0 && keys?.length !== 0 ? person : { ...person, keys: rest };
+    }),
   };
 }

@@ -15,7 +15,7 @@ import { type ExitCode, UsageError } from '../exit.ts';
 import { hostOf, type Io } from '../io.ts';
 import { forgeNamed } from './hosts.ts';
 import { redirectLines } from './issuers.ts';
-import { withoutLeavers } from './leavers.ts';
+import { withoutLeavers, withReturners } from './leavers.ts';
 import { parseMembers } from './members.ts';
 import { patchDocument } from './patch.ts';
 import { type Protection, plan } from './plan.ts';
@@ -77,7 +77,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const { name, ...planned } = await plan(stated, wanted, io);
   const environment = environmentNamed(planned.settings, name);
   refuseUnusable(planned.settings, environment);
-  const kept = await withoutLeavers({ before: stated, after: planned.settings, found }, environment, io);
+  const after = withReturners(planned.settings, environment);
+  const kept = await withoutLeavers({ before: stated, after, found }, environment, io);
   // A webhook that already runs relies on the default, which denies.
   const isInForce = stated.server !== undefined || stated.recordSources !== undefined;
   const settings: Settings = isInForce ? kept : { unmapped: 'warn', ...kept };

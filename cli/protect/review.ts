@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Examines a protected environment before `protect` writes it: refuses settings under which nothing could be approved, and warns of surprises.
+import { parseSshKey } from '../../attest/ssh/index.ts';
 import { plural, quotedList } from '../../base/text.ts';
 import { assignRoles } from '../../engine/approvals/approval.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
@@ -31,6 +32,7 @@ export function refuseUnusable(settings: Settings, environment: Environment): vo
       `${keyless.name} has no usable SSH key`,
       `have ${keyless.name} add one to their account and run this command again, or add ${keyless.name}=FILE.pub to the list`,
     );
+  refuseSharedKey(settings);
   refuseUnknownToLogin(settings);
   if (!isReachable(settings, environment, undefined))
     throw new UsageError(
@@ -47,7 +49,8 @@ export function refuseUnusable(settings: Settings, environment: Environment): vo
 
 function needed({ approvals = [] }: Environment): string {
   const count = approvals.reduce((sum, rule) => sum + rule.count, 0);
-  return `${plural(count, 'approval')} ${count === 1 ? 'is' : 'are'}`;
+  const roles = approvals.map((rule) => `${rule.count} in role ${JSON.stringify(rule.role)}`);
+  return `${plural(count, 'approval')}${roles.length > 1 ? ` (${roles.join(', ')})` : ''} ${count === 1 ? 'is' : 'are'}`;
 }
 
 function countOf(settings: Settings, { approvals = [] }: Environment): string {
@@ -66,6 +69,16 @@ const hasLogin = ({ email, identities = [] }: Person, { login, issuers = [] }: S
 
 const canSign = (person: Person, settings: Settings): boolean =>
   person.ssh !== undefined || person.keys !== undefined || hasLogin(person, settings);
+
+function refuseSharedKey({ people = [] }: Settings): void {
+  const keys = people.flatMap(({ name, ssh = [] }) => ssh.map((line) => ({ name, ...parseSshKey(line) })));
+  for (const [fingerprint, [first, second]] of Map.groupBy(keys, (key) => key.fingerprint))
+    if (first !== undefined && second !== undefined)
+      throw new UsageError(
+        `${first.name} and ${second.name} have the same SSH key ${fingerprint}, and would count twice`,
+        `if they are one person, write ${first.name}= before the entry of ${second.name}`,
+      );
+}
 
 function refuseUnknownToLogin(settings: Settings): void {
   const unknown = settings.login?.groups && settings.people?.find((one) => !hasLogin(one, settings));

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives approvers and deployers their roles in one environment. Approvers are the group `ENVIRONMENT-approvers`, which `protect` manages.
 import type { Deployer } from '../../engine/config/deployers.ts';
-import type { ApprovalRule, LoginRule, Person } from '../../engine/config/people.ts';
+import type { ApprovalRule, LoginRule, Person, WaiverRule } from '../../engine/config/people.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import { nameFrom } from './members.ts';
 
@@ -38,10 +38,19 @@ export function withRoles(settings: Settings, environment: Environment, roles: R
   return {
     ...settings,
     environments: settings.environments.map((one) => (one === environment ? protectedBy(one, roles) : one)),
-    waivers: settings.waivers ?? { from: [group] },
+    waivers: waiversWith(settings, group),
     ...(people && { people }),
     ...(login && { login: countingIn(login, environment) }),
   };
+}
+
+/** Approvers also grant waivers, unless the Project names others. A login would let them do so in every environment, and SSH keys do not. */
+function waiversWith({ waivers, login, environments }: Settings, group: string): WaiverRule {
+  if (waivers === undefined) return { from: [group] };
+  const isManaged = waivers.from.every((name) => environments.some((one) => approversGroup(one) === name));
+  return isManaged && login === undefined
+    ? { ...waivers, from: withName(waivers.from, group, true) }
+    : waivers;
 }
 
 function protectedBy(environment: Environment, { need, deployers }: Roles): Environment {
