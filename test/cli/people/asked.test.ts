@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who asks for a change, by the token of their job: whoever is known there must not pass for a stranger, and approve what they ask for.
 import { expect, it } from '@jest/globals';
+import { approvalFindings } from '../../../engine/approvals/approval.ts';
 import type { Forge, LoginRule, Person } from '../../../engine/config/people.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { identifyRequester } from '../../../project/people/standing.ts';
@@ -153,4 +154,16 @@ it('the person who signed a request with an SSH key is its requester', () => {
     requester: { id: 'bob', how: 'key', trust: 'verified' },
     authors: [],
   });
+});
+
+it.each([
+  [`${GITLAB} 7`, `identities: [{issuer: "${GITLAB}", subject: "7"}]`],
+  ['dev@shop.example', 'email: "dev@shop.example"'],
+])('the denial of the unproved account %s names the entry to add', (id, entry) => {
+  const requirement = { rules: [], people: [], requester: 'verified', projectDigest: '', given: [] } as const;
+  const origin = { requester: { id, how: 'oidc', trust: 'asserted' }, authors: [] } as const;
+  const context = { environment: 'production', setDigest: '', time: new Date(0), origin };
+  expect(approvalFindings({ required: [], got: [], excluded: [] }, requirement, context)).toMatchObject([
+    { rule: 'approval.requester', remedy: expect.stringContaining(`under people with ${entry};`) },
+  ]);
 });
