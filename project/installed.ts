@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { orUndefined } from '../base/error.ts';
 import { at, listAt, textAt } from '../base/json/fields.ts';
 import { parseJson } from '../base/json/parse.ts';
-import type { ServerSettings } from '../engine/config/server.ts';
+import type { Project } from '../engine/config/project.ts';
+import { type ServerSettings, serverFor } from '../engine/config/server.ts';
 
 /** The file beside the Project that holds the digest of the Project and of the files that it names. */
 export const REVISION_FILE = 'countersign.revision';
@@ -36,6 +37,12 @@ export function readReport(text: string | undefined): ReplicaReport | undefined 
 /** The ledger of a state folder, as an entry of `trust.logs`. The ledger must have been opened once. */
 export const ownLog = (state: string): ServerSettings['log'] =>
   parseJson(readFileSync(join(state, 'trusted_root.json'), 'utf8'));
+
+/** The entry of the server that has this Project. Undefined if its environments belong to several servers. */
+export function ownServer(project: Project): ServerSettings | undefined {
+  const [only, second] = new Set(project.environments.map((one) => serverFor(project, one)));
+  return second === undefined ? only : undefined;
+}
 
 /** The public key (base64) of the ledger in an entry of `trust.logs`. */
 export const logKeyOf = (log: unknown): string | undefined =>

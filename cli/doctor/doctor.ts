@@ -60,7 +60,7 @@ export const doctor: Command = {
     format: { value: 'text|json', help: 'how to print the results' },
     'fail-on': { value: 'fail|warn', help: 'warn: exit with 1 for warnings too' },
   },
-  run,
+  run: runDoctor,
 };
 
 /** The results for the Project and its policies on this machine. */
@@ -73,7 +73,8 @@ interface LocalDiagnoses {
   readonly exit?: ExitCode;
 }
 
-async function run(args: Args, io: Io): Promise<ExitCode> {
+/** `isBrief` only counts the results that are ok, for `install`. */
+export async function runDoctor(args: Args, io: Io, isBrief = false): Promise<ExitCode> {
   refuseArguments(args, 'doctor');
   const isJson = flagChoice(args, 'format', ['text', 'json']) === 'json';
   const isStrict = flagChoice(args, 'fail-on', ['fail', 'warn']) === 'warn';
@@ -90,7 +91,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     hostOf(io).note('there is no kubeconfig, so only the Project is examined');
   if (local.diagnoses.length === 0) hostOf(io).note('there is no Project, so only the cluster is examined');
   const diagnoses = [...local.diagnoses, ...(hasCluster ? await inCluster(args, name, local, io) : [])];
-  io.out(isJson ? doctorJson(diagnoses, io.now()) : doctorText(diagnoses, paintFor(mayColour(io))));
+  io.out(isJson ? doctorJson(diagnoses, io.now()) : doctorText(diagnoses, paintFor(mayColour(io)), isBrief));
   const { fail, warn, unknown } = countDiagnoses(diagnoses);
   const exit = unknown > 0 ? 5 : fail > 0 || (isStrict && warn > 0) ? 1 : 0;
   return local.exit !== undefined && local.exit > exit ? local.exit : exit;

@@ -24,12 +24,14 @@ export function countDiagnoses(diagnoses: readonly Diagnosis[]): Readonly<Record
 export const doctorJson = (diagnoses: readonly Diagnosis[], time: Date): string =>
   `${jsonText({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Diagnosis', time: time.toISOString(), counts: countDiagnoses(diagnoses), results: diagnoses }, 2)}\n`;
 
-export function doctorText(diagnoses: readonly Diagnosis[], paint: Paint): string {
-  const lines = diagnoses.flatMap(({ subject, result, message, hint, details = [] }) => [
-    `${paint(COLOURS[result], result.padEnd(RESULT_WIDTH))} ${subject}: ${oneLine(message)}`,
-    ...details.map((line) => `${' '.repeat(RESULT_WIDTH)}     ${oneLine(line)}`),
-    ...(hint === undefined ? [] : [`${' '.repeat(RESULT_WIDTH)} ${paint(DIM, `hint: ${oneLine(hint)}`)}`]),
-  ]);
+export function doctorText(diagnoses: readonly Diagnosis[], paint: Paint, isBrief = false): string {
+  const lines = diagnoses
+    .filter(({ result }) => !isBrief || result !== 'ok')
+    .flatMap(({ subject, result, message, hint, details = [] }) => [
+      `${paint(COLOURS[result], result.padEnd(RESULT_WIDTH))} ${subject}: ${oneLine(message)}`,
+      ...details.map((line) => `${' '.repeat(RESULT_WIDTH)}     ${oneLine(line)}`),
+      ...(hint === undefined ? [] : [`${' '.repeat(RESULT_WIDTH)} ${paint(DIM, `hint: ${oneLine(hint)}`)}`]),
+    ]);
   const { ok, warn, fail, unknown } = countDiagnoses(diagnoses);
   const summary = [
     plural(fail, 'failure'),

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The edits that `install` makes to the Project: the `server`, deliverers and operators, and a period of warnings.
-import { isDeepStrictEqual } from 'node:util';
 import { at } from '../../base/json/fields.ts';
 import type { Deliverer, DerivedWrites } from '../../engine/config/delivery.ts';
 import type { Project } from '../../engine/config/project.ts';
 import { type ServerSettings, serversOf } from '../../engine/config/server.ts';
-import { type Document, npmYaml } from '../../engine/manifest/npm_yaml.ts';
+import type { Document } from '../../engine/manifest/npm_yaml.ts';
 import { differingKeys } from '../../project/installed.ts';
 
 export interface Entries {
@@ -42,19 +41,23 @@ export function setServer(document: Document, project: Project, wanted: ServerSe
   const all = serversOf(project);
   const index = all.findIndex(({ cluster }) => cluster === wanted.cluster);
   const earlier = all[index];
-  const isSameLog = earlier !== undefined && !differingKeys(earlier, wanted).includes('server.log');
-  const log = isSameLog
-    ? earlier.log
-    : { mediaType: at(wanted.log, 'mediaType'), tlogs: at(wanted.log, 'tlogs') };
-  if (isDeepStrictEqual(earlier, { ...wanted, log })) return;
-  const node = document.createNode({ ...wanted, log: document.createNode(log, { flow: true }) });
-  if (all.length === 0 || (index === 0 && !Array.isArray(project.server))) {
+  const log = { mediaType: at(wanted.log, 'mediaType'), tlogs: at(wanted.log, 'tlogs') };
+  const fields = { ...wanted, log: document.createNode(log, { flow: true }) };
+  if (earlier !== undefined) {
+    const path = Array.isArray(project.server) ? ['server', index] : ['server'];
+    const isSame = (key: string): boolean =>
+      key === 'log'
+        ? !differingKeys(earlier, wanted).includes('server.log')
+        : at(earlier, key) === at(wanted, key);
+    for (const key of Object.keys({ ...earlier, ...wanted }).filter((one) => !isSame(one)))
+      if (at(fields, key) === undefined) document.deleteIn([...path, key]);
+      else document.setIn([...path, key], at(fields, key));
+  } else if (all.length === 0) {
     const key = document.createNode('server');
     key.commentBefore = ' Written by countersign install. Commands find and verify the server with it.';
-    document.set(document.has('server') ? 'server' : key, node);
-    return;
+    document.set(key, document.createNode(fields));
+  } else {
+    if (!Array.isArray(project.server)) document.set('server', document.createNode([document.get('server')]));
+    document.addIn(['server'], document.createNode(fields));
   }
-  const stated: unknown = document.get('server');
-  if (!npmYaml().isSeq(stated)) document.set('server', document.createNode([stated]));
-  document.setIn(['server', index < 0 ? all.length : index], node);
 }

@@ -37,6 +37,8 @@ export interface Place {
   /** The text of the Project that the server has now. */
   readonly installed: string | undefined;
   readonly address: Pick<ServerSettings, 'url' | 'service'>;
+  /** The address of the web UI in a browser. */
+  readonly uiUrl: string;
   /** The public keys that the server has or will get. Undefined if only its start can tell. */
   readonly keys: ServerKeys | undefined;
   /**

@@ -5,6 +5,7 @@ import { AttestError } from '../../attest/index.ts';
 import { orUndefined } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { firstFew } from '../../base/text.ts';
+import { authorityChanges, authorityOf } from '../../engine/config/authority.ts';
 import { type Project, readProject } from '../../engine/config/project.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
 import { EMPTY_LOCK } from '../../engine/policy/release/index.ts';
@@ -12,9 +13,10 @@ import { editProject } from '../../project/edit.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { differingKeys } from '../../project/installed.ts';
 import { type Args, parseCommand } from '../args.ts';
-import { doctor } from '../doctor/doctor.ts';
+import { doctor, runDoctor } from '../doctor/doctor.ts';
 import type { ExitCode } from '../exit.ts';
 import { hostOf } from '../io.ts';
+import { UI_CALLBACK } from '../protect/issuers.ts';
 import { showAndWrite } from '../protect/write.ts';
 import { policySettings } from '../serve/serve.ts';
 import { createNamespaces, isBlocked } from './cluster/objects.ts';
@@ -57,6 +59,15 @@ export async function installAt(place: Place, file: string, run: Run): Promise<E
   };
   const { edit, start } = await prepare(entries, place.keys);
   say(planLines(place, survey, entries, run));
+  if (installed !== undefined) {
+    const [before = [], after = []] = [installed, edit.project].map(authorityOf);
+    const changes = authorityChanges(before, after).map((change) => `  ${change}`);
+    if (installed.digest !== edit.project.digest)
+      say([
+        `will: replace the Project, which the server records${changes.length === 0 ? '; people and keys stay' : ':'}`,
+        ...changes,
+      ]);
+  }
   showAndWrite(file, edit, io);
   if (args.has('print')) return start().then(() => 0);
   const isLate = await isBlocked(createNamespaces(api, survey.missing));
@@ -72,11 +83,14 @@ export async function installAt(place: Place, file: string, run: Run): Promise<E
     await place.giveUp?.();
     throw error;
   });
-  say(['the webhook answers, and the Project is in force', '']);
-  const exit = await doctor.run(doctorArgs, io);
+  say(['the webhook answers, and the Project is in force', '', 'doctor:']);
+  const exit = await runDoctor(doctorArgs, io, true);
   say([
     '',
     ...place.directions(),
+    ...(edit.project.login === undefined
+      ? []
+      : [`redirect address of the web UI, for your login provider: ${place.uiUrl}${UI_CALLBACK}`]),
     ...(exit === 0 ? [`next: commit ${file}, then run countersign deploy PATH`] : []),
   ]);
   return exit;
@@ -120,7 +134,7 @@ function planLines(
   const denial =
     warning === undefined
       ? ''
-      : `; until ${warning.denyFrom} it only warns, and countersign adopt proposes what runs for approval`;
+      : `; until ${warning.denyFrom} it only warns, so have what runs approved before then`;
   return [
     plan,
     ...(missing.length === 0

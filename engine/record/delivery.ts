@@ -10,6 +10,7 @@ export const DELIVERY_TYPES = {
   drift: 'https://countersign.dev/attestation/drift/v1',
   comparison: 'https://countersign.dev/attestation/comparison/v1',
   'coverage-gap': 'https://countersign.dev/attestation/coverage-gap/v1',
+  project: 'https://countersign.dev/attestation/project/v1',
 } as const;
 
 const TYPES: readonly unknown[] = Object.values(DELIVERY_TYPES);

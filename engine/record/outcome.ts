@@ -7,6 +7,7 @@ import { statedComparison, statedDrift } from '../delivery/drift/stated.ts';
 import { comparisonText } from '../delivery/drift/words.ts';
 import { clusterIn, DELIVERY_TYPES } from './delivery.ts';
 import { gapText, readCoverageGap } from './gap.ts';
+import { projectChangeText } from './project_change.ts';
 
 /** The description of a statement. Undefined for other types of statements, and for malformed ones. */
 export function describeDeliveryStatement(statement: unknown): string | undefined {
@@ -20,7 +21,9 @@ export function describeDeliveryStatement(statement: unknown): string | undefine
       ? statusOf(predicate)
       : type === DELIVERY_TYPES['delivery-event']
         ? eventsOf(predicate)
-        : (driftOf(statement) ?? comparisonOf(statement));
+        : type === DELIVERY_TYPES.project
+          ? projectChangeText(predicate)
+          : (driftOf(statement) ?? comparisonOf(statement));
   return text && `${text}${inCluster(clusterIn(statement))}`;
 }
 

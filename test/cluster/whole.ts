@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // A whole cluster on loopback. The helpers that act on it are in nodes.ts, accounts.ts, workloads.ts and postgres.ts.
 import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Access } from './api.ts';
+import { type Access, must } from './api.ts';
 import type { ClusterPrograms } from './build.ts';
 import { type ControlPlane, startControlPlane, writeAccess } from './control-plane.ts';
 import { ALIVE, addNode, NODES } from './nodes.ts';
-import { type Running, start } from './process.ts';
+import { freePort, type Running, start } from './process.ts';
 import { waitForNamespace } from './workloads.ts';
 
 /** A control plane with Kubernetes' own controllers, its scheduler, and three nodes that KWOK plays. */
@@ -28,6 +29,8 @@ export interface WholeClusterOptions {
   readonly nodeGraceSeconds?: number;
   /** Further flags of kube-apiserver. A flag that is given twice has its last value. */
   readonly flags?: readonly string[];
+  /** The port on loopback at which every port-forward to a pod ends. Default: the nodes serve no port-forwards. */
+  readonly forwardTo?: number;
 }
 
 const CONTROLLER_MANAGER = 'system:kube-controller-manager';
@@ -40,7 +43,7 @@ const ALONE = ['--leader-elect=false', '--secure-port=0', '--kube-api-qps=200', 
 export async function startWholeCluster(
   programs: ClusterPrograms,
   directory: string,
-  { people = ['alice', 'bob'], nodeGraceSeconds = 10, flags = [] }: WholeClusterOptions = {},
+  { people = ['alice', 'bob'], nodeGraceSeconds = 10, flags = [], forwardTo }: WholeClusterOptions = {},
 ): Promise<WholeCluster> {
   // KWOK may have to be built, which must not happen while the cluster runs.
   const kwokProgram = programs.kwok;
@@ -83,7 +86,11 @@ export async function startWholeCluster(
     controllerFlags(directory, nodeGraceSeconds),
   );
   const scheduler = startAs(SCHEDULER, 'kube-scheduler', programs.scheduler, ALONE);
-  const kwok = startAs('kwok', 'kwok', kwokProgram, kwokFlags(nodeGraceSeconds));
+  const forwarding = forwardTo === undefined ? undefined : await portForwarding(directory, forwardTo);
+  const kwok = startAs('kwok', 'kwok', kwokProgram, [
+    ...kwokFlags(nodeGraceSeconds),
+    ...(forwarding?.flags ?? []),
+  ]);
   const stop = async (): Promise<void> => {
     const all = [kwok, scheduler, controllerManager, plane.apiServer, plane.etcd];
     await Promise.all(all.map((running) => running.stop('SIGKILL')));
@@ -93,6 +100,9 @@ export async function startWholeCluster(
       ...NODES.map((node) => addNode(plane.access, node)),
       waitForNamespace(plane.access, 'default'),
     ]);
+    if (forwarding !== undefined)
+      for (const node of NODES)
+        await must(plane.access, 'PATCH', `/api/v1/nodes/${node}/status`, { status: forwarding.status });
   } catch (error) {
     await stop();
     throw error;
@@ -125,4 +135,35 @@ function kwokFlags(nodeGraceSeconds: number): string[] {
     // These addresses only appear in the status of pods. Nothing connects to them.
     '--cidr=10.244.0.0/16',
   ];
+}
+
+/** The flags with which KWOK serves port-forwards as a kubelet does, and the status that tells the API server where. */
+async function portForwarding(
+  directory: string,
+  target: number,
+): Promise<{ flags: readonly string[]; status: object }> {
+  const [port, config] = [await freePort(), join(directory, 'port-forward.json')];
+  const spec = { forwards: [{ target: { address: '127.0.0.1', port: target } }] };
+  writeFileSync(
+    config,
+    JSON.stringify({
+      apiVersion: 'kwok.x-k8s.io/v1alpha1',
+      kind: 'ClusterPortForward',
+      metadata: { name: 'all' },
+      spec,
+    }),
+  );
+  const identity = join(directory, 'certificates', 'apiserver');
+  return {
+    flags: [
+      `--config=${config}`,
+      `--server-address=127.0.0.1:${port}`,
+      `--tls-cert-file=${identity}.crt`,
+      `--tls-private-key-file=${identity}.key`,
+    ],
+    status: {
+      addresses: [{ type: 'InternalIP', address: '127.0.0.1' }],
+      daemonEndpoints: { kubeletEndpoint: { Port: port } },
+    },
+  };
 }

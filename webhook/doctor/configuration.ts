@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The checks of `countersign doctor` on the ValidatingWebhookConfiguration in the cluster: whether it is switched on, whether its CAs are
 // valid, and whether its rules and match conditions send the right requests.
+
 import { X509Certificate } from 'node:crypto';
 import { orUndefined } from '../../base/error.ts';
 import { at, isRecord, listAt, textAt, textsAt } from '../../base/json/fields.ts';
 import { DAY_MS } from '../../base/units.ts';
+import type { Project } from '../../engine/config/project.ts';
+import { differingKeys, ownServer } from '../../project/installed.ts';
 import { excludesOnlyApplications } from '../registration/configuration/argo_sync.ts';
 import { isOwnCondition } from '../registration/configuration/conditions.ts';
 import type { WebhookConfiguration } from '../registration/configuration/model.ts';
@@ -50,6 +53,24 @@ export function checkRegistration(name: string, stored: StoredConfiguration | un
   return ok(
     `${title} is ${stored.annotation('claim') === undefined ? 'kept by hand' : 'kept by the server'}`,
   );
+}
+
+/** Checks that the server signs with the key that the Project states for it. Empty if either is unknown. */
+export function checkServerKey(
+  stored: StoredConfiguration,
+  project: Project | undefined,
+): readonly Diagnosis[] {
+  const { ok, fail } = diagnosesFor('key');
+  const [stated, key] = [project && ownServer(project), stored.annotation('recordKey')];
+  if (stated === undefined || key === undefined) return [];
+  return [
+    differingKeys(stated, { ...stated, key }).length === 0
+      ? ok('the server has the key that the Project states')
+      : fail(
+          'the server has another key than server.key in the Project, so commands refuse it',
+          'restore its keys; if it is a new server, run countersign install --new-server',
+        ),
+  ];
 }
 
 /** Checks that the `caBundle` has a valid CA that does not expire soon. */

@@ -12,6 +12,7 @@ export type DiagnosisSubject =
   | 'cluster'
   | 'registration'
   | 'ca'
+  | 'key'
   | 'rules'
   | 'reachable'
   | 'namespaces'

@@ -12,7 +12,13 @@ import { buildConfiguration } from '../registration/configuration/model.ts';
 import { policyScopeOf } from '../registration/configuration/scope.ts';
 import { readNamespaceLists } from '../registration/namespace_lists.ts';
 import { readConfiguration, type StoredConfiguration } from '../registration/stored.ts';
-import { checkCaBundle, checkRegistration, checkWebhookRules, exemptNamespacesOf } from './configuration.ts';
+import {
+  checkCaBundle,
+  checkRegistration,
+  checkServerKey,
+  checkWebhookRules,
+  exemptNamespacesOf,
+} from './configuration.ts';
 import { type ComponentName, checkClusterDependencies, checkOtherWebhooks } from './dependencies.ts';
 import { type Diagnosis, tryExamine } from './diagnosis.ts';
 import { checkNamespaceSelection } from './namespaces.ts';
@@ -56,6 +62,7 @@ export function examineCluster(examination: Examination): Promise<readonly Diagn
     return [
       registration,
       checkCaBundle(stored, now),
+      ...checkServerKey(stored, examination.project),
       ...(await tryExamine('rules', () => examineRules(examination, stored))),
       ...(await tryExamine('namespaces', () => examinePath(examination, stored))),
     ];

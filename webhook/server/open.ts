@@ -27,6 +27,7 @@ import { policyLoader } from './policies/load.ts';
 import { startRootRefresh } from './policies/roots.ts';
 import { openPolicies, type ServingPolicies } from './policies/serving.ts';
 import { startStatementRereading } from './policies/statements.ts';
+import { followProject } from './project/changes.ts';
 import { followRevision } from './project/revision.ts';
 import { startServer } from './server.ts';
 import type { WebhookSettings } from './settings.ts';
@@ -202,13 +203,19 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     newId: () => uuidv7(now()),
     pageOf: (id) => latest.pageOf?.(id),
   });
+  const projects = followProject(settings, {
+    project: () => latest.found?.project,
+    signer,
+    record: recording.record,
+  });
   const stops = [
+    projects.stop,
     startRootRefresh(policies.refreshRoots, system),
     startStatementRereading(policies.reread, log),
     revision.start({
       key: signer.publicKeyPem,
       found: () => latest.found,
-      notReady: () => server.vitals().notReady,
+      notReady: () => [...server.vitals().notReady, ...projects.unrecorded()],
       refresh: server.refresh,
     }),
   ];

@@ -2,6 +2,7 @@
 // Renders the chart that ships with Countersign, with the values that follow from the flags, the Project and the cluster.
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
+import { messageOf } from '../../../base/error.ts';
 import { isRecord } from '../../../base/json/fields.ts';
 import type { Project } from '../../../engine/config/project.ts';
 import { readDocuments } from '../../../engine/manifest/index.ts';
@@ -18,6 +19,9 @@ import type { Settings } from './settings.ts';
 /** The Secret with the secret of sessions and the password of the database. */
 export const OWN_SECRET = `${NAME}-install`;
 
+const VALUES_HINT =
+  '--postgres sets postgres.url, --ui-url sets ui.url, and --set KEY=VALUE any other value; --reset-values forgets earlier ones';
+
 export interface ChartInputs {
   readonly namespace: string;
   readonly settings: Settings;
@@ -29,7 +33,7 @@ export interface ChartInputs {
   readonly found: object;
 }
 
-/** Rejects with {EngineError} RENDER_FAILED if the chart refuses the values | {UsageError} */
+/** Rejects with {UsageError} if the chart refuses the values | {EngineError} RENDER_* */
 export async function renderChart(
   inputs: ChartInputs,
   { io, reader, cluster }: Pick<Run, 'io' | 'reader' | 'cluster'>,
@@ -59,6 +63,11 @@ export async function renderChart(
     const { source } = await renderer.chart({ path, root: path, job: { release: NAME, namespace, values } });
     const objects = readDocuments([source], reader).flatMap(({ value }) => (isRecord(value) ? [value] : []));
     return { text: Buffer.from(source.bytes).toString(), objects };
+  } catch (error) {
+    const [, reason] = /^execution error at \(.*?\): (.*)/.exec(messageOf(error)) ?? [];
+    throw reason === undefined
+      ? error
+      : new UsageError(`the chart refuses these settings: ${reason}`, VALUES_HINT);
   } finally {
     await renderer.close();
   }

@@ -7,7 +7,15 @@ import { CONFIGURATION, NAME, type Place, type Run } from '../place.ts';
 import { waitFor } from '../wait.ts';
 import { renderChart, rightsOf } from './chart.ts';
 import { KEYS_SECRET, keysIn, newKeys, readSecret, setFields, storeOwnSecret } from './keys.ts';
-import { apply, createNamespaces, isBlocked, type PlacedObject, placed, remove } from './objects.ts';
+import {
+  apply,
+  createNamespaces,
+  isBlocked,
+  isStored,
+  type PlacedObject,
+  placed,
+  remove,
+} from './objects.ts';
 import { findInstalled } from './owner.ts';
 import { replicasProgress, statefulSetPath } from './pods.ts';
 import { printManifests } from './print.ts';
@@ -34,6 +42,7 @@ export async function clusterPlace(run: Run, out: (text: string) => void): Promi
     plan: `${verb} the server in the namespace ${namespace}, from the image ${settings.image}`,
     installed: textAt(await inNamespace(`configmaps/${NAME}-project`), 'data', 'countersign.yaml'),
     address: { ...(settings.url && { url: settings.url }), service: `${namespace}/${NAME}` },
+    uiUrl: settings.uiUrl ?? 'http://127.0.0.1:8080',
     keys: shown(keysIn((name) => unstored?.[name] ?? secret(name), io.now())),
     prepare: async (files, project, survey) => {
       const inputs = {
@@ -87,6 +96,8 @@ async function applyAll(
   const blocked: PlacedObject[] = [];
   for (const object of objects.toSorted((a, b) => isLast(a) - isLast(b))) {
     const isEvaluated = !object.path.includes(`/namespaces/${namespace}/`) && object.path !== CONFIGURATION;
+    // The Project in force may deny even a write that changes nothing.
+    if (isEvaluated && (await isStored(api, object))) continue;
     if ((isEvaluated && blocked.length > 0) || (await isBlocked(apply(api, object)))) blocked.push(object);
   }
   return blocked;
@@ -96,10 +107,13 @@ async function applyAll(
 async function untilWritten(
   run: Pick<Run, 'args' | 'io'>,
   writes: readonly (() => Promise<unknown>)[],
+  cause?: RegExp,
 ): Promise<void> {
   for (const write of writes)
     await waitFor(run, async () =>
-      (await isBlocked(write())) ? { waiting: 'the API server cannot reach a webhook' } : { done: true },
+      (await isBlocked(write(), cause))
+        ? { waiting: 'the API server has not noticed the change of the webhook yet' }
+        : { done: true },
     );
 }
 
@@ -145,6 +159,7 @@ export async function removeFromCluster(run: Pick<Run, 'args' | 'io' | 'api' | '
   await untilWritten(
     run,
     [CONFIGURATION, ...rest].map((path) => () => remove(api, path)),
+    /webhook \S+\.countersign\.dev/,
   );
   await apply(api, {
     path: memoryPath(namespace),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies and deletes the objects of an installation, by server-side apply.
-import { textAt } from '../../../base/json/fields.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { at, textAt } from '../../../base/json/fields.ts';
 import { refusalOf } from '../../../kube/access.ts';
 import { ClusterError } from '../../../kube/error.ts';
 import type { ClusterApi } from '../../../kube/index.ts';
@@ -52,15 +53,23 @@ export async function apply(api: ClusterApi, { path, body }: PlacedObject): Prom
   if (status >= 300) throw refusalOf(path, status, Buffer.from(bytes));
 }
 
+/** Whether the cluster has the object with exactly this content. Its metadata is not compared. */
+export async function isStored(api: ClusterApi, { path, body }: PlacedObject): Promise<boolean> {
+  const { value } = await api.ask({ path });
+  return Object.entries(body).every(
+    ([key, wanted]) => key === 'metadata' || isDeepStrictEqual(at(value, key), wanted),
+  );
+}
+
 export const remove = (api: ClusterApi, path: string): Promise<unknown> =>
   api.ask({ method: 'DELETE', path, withinMs: WITHIN_MS });
 
-/** Whether a write has failed only because a webhook is down. Other errors are thrown again. */
-export const isBlocked = (write: Promise<unknown>): Promise<boolean> =>
+/** Whether a write has failed only because a webhook is down, or for another `cause`. Other errors are thrown again. */
+export const isBlocked = (write: Promise<unknown>, cause = /failed calling webhook/): Promise<boolean> =>
   write.then(
     () => false,
     (error: unknown) => {
-      if (error instanceof ClusterError && error.message.includes('failed calling webhook')) return true;
+      if (error instanceof ClusterError && cause.test(error.message)) return true;
       throw error;
     },
   );

@@ -63,6 +63,7 @@ export async function localPlace(run: Run): Promise<Place> {
     plan: `${earlier === undefined ? 'start' : 'update'} the server on this machine, which the cluster calls at ${called}:${port}`,
     installed: configuration === undefined ? undefined : textOf(join(project, PROJECT_FILE)),
     address: { url },
+    uiUrl: `http://127.0.0.1:${port + 1}`,
     keys,
     prepare:
       async (files, { ledger, login }) =>

@@ -35,6 +35,8 @@ export interface Survey {
 export interface Occupied {
   readonly environment: Environment;
   readonly namespaces: readonly string[];
+  /** Whether other namespaces of the environment are protected already. */
+  readonly isInForce: boolean;
   readonly workloads: number;
   readonly failures: readonly Finding[];
 }
@@ -83,6 +85,7 @@ export async function surveyCluster(run: Run, installed: Project | undefined): P
       occupied.push({
         environment,
         namespaces: used,
+        isInForce: own.some((name) => earlier.has(name)),
         workloads: workloads.length,
         failures: await failuresIn(run, environment, used),
       });

@@ -17,13 +17,13 @@ const SHOWN = 5;
 export function foundLines({ tools, operators, occupied }: Survey): readonly string[] {
   return [
     ...tools.map(({ tool }) => TOOL_TITLES[tool]),
-    ...occupied.flatMap(({ environment, namespaces, workloads, failures }) => {
+    ...occupied.flatMap(({ environment, namespaces, isInForce, workloads, failures }) => {
       const rules = Map.groupBy(failures, ({ rule }) => rule);
       const names = (all: typeof failures): string[] => [
         ...new Set(all.map(({ object }) => `${object.kind}/${object.name}`)),
       ];
       return [
-        `${plural(workloads, 'workload')} without an approval in ${firstFew(namespaces, SHOWN)} (environment ${environment.name})`,
+        `${plural(workloads, 'workload')} without an approval in ${firstFew(namespaces, SHOWN)} (environment ${environment.name})${isInForce ? '; only --warn-days gives them time, and then its other namespaces only warn too' : ''}`,
         ...[...rules].map(([rule, all]) => `the rule ${rule} is broken by ${firstFew(names(all), SHOWN)}`),
       ];
     }),
@@ -55,7 +55,11 @@ export async function settleEntries(
   };
   const isDerived =
     operators.derived.length > 0 && (await agrees('Let these operators go on without approvals?'));
-  const undecided = occupied.filter(({ environment }) => environment.enforceRecord === undefined);
+  // No default weakens a namespace that is protected already, or overrides what the Project states.
+  const undecided = occupied.filter(
+    ({ environment, isInForce }) =>
+      stated !== undefined || (!isInForce && environment.enforceRecord === undefined),
+  );
   const question = 'Only warn for a week, so that what runs can be approved before anything is denied?';
   const days = undecided.length === 0 ? 0 : (stated ?? ((await agrees(question)) ? WEEK : 0));
   const denyFrom = new Date(io.now().getTime() + days * DAY_MS).toISOString().slice(0, 10);

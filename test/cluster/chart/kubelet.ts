@@ -18,6 +18,8 @@ export interface Replica {
   readonly state: string;
   /** Reaches the replica with the CA in its state folder. */
   readonly access: Access;
+  /** Takes the replica out of the Service, and stops it. */
+  stop(): Promise<void>;
 }
 
 /** The nodes and the Service of one installation. */
@@ -37,6 +39,8 @@ interface Installation {
   readonly admin: Access;
   readonly namespace: string;
   readonly directory: string;
+  /** The port of the Service. Default: a free one. */
+  readonly port?: number;
 }
 
 /** The StatefulSet, ConfigMaps and Secrets of a namespace. */
@@ -57,7 +61,7 @@ export async function openKubelet(installation: Installation): Promise<Kubelet> 
     for (const end of [socket, backend]) end.on('error', () => [socket, backend].map((one) => one.destroy()));
     socket.pipe(backend).pipe(socket);
   });
-  const front = await freePort();
+  const front = installation.port ?? (await freePort());
   await once(service.listen(front, '127.0.0.1'), 'listening');
   const url = `https://127.0.0.1:${front}`;
   const folderOf = (ordinal: number, volume: string): string => join(directory, `pod-${ordinal}`, volume);
@@ -84,7 +88,11 @@ export async function openKubelet(installation: Installation): Promise<Kubelet> 
         token: '',
       });
       ready.push(port);
-      return { running, state, access };
+      const stop = async (): Promise<void> => {
+        ready.splice(0, ready.length, ...ready.filter((other) => other !== port));
+        await running.stop('SIGTERM', 60_000);
+      };
+      return { running, state, access, stop };
     },
     sync: async (ordinal) => void (await mount(ordinal)),
     stopAll,
@@ -121,9 +129,11 @@ async function startPod(
       if (mount === undefined) throw new Error(`${inside} is on no volume of the pod`);
       return join(folderOf(mount.name), inside.slice(mount.mountPath.length));
     });
+  const pagesPort = await freePort();
   const swap = (arg: string): string =>
     path(arg)
       .replace(/(?:\[::\]|0\.0\.0\.0):8443/, `127.0.0.1:${port}`)
+      .replace(/^--ui-listen=.*:8080$/, `--ui-listen=127.0.0.1:${pagesPort}`)
       .replace(/^--service=.*/, `--url=${url}`)
       .replace(/^--in-cluster$/, `--kubeconfig=${kubeconfig}`);
   const variables = env.map(({ name: variable, value = '', valueFrom: { fieldRef, secretKeyRef } = {} }) => {

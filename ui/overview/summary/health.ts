@@ -123,7 +123,7 @@ async function ofCoverage(
   { records, changes }: Site,
   { now }: OverviewOptions,
 ): Promise<readonly HealthCheck[]> {
-  const gap = lastOf('coverage-gap', records, now.getTime() - 7 * DAY_MS);
+  const gap = lastOf('coverage-gap', records, { scope: 'all', from: now.getTime() - 7 * DAY_MS });
   if (gap === undefined) return [];
   const row = await records.row(gap.entry).catch(() => undefined);
   const statement: unknown = row && parseJsonBytes(row.payload);
@@ -147,8 +147,12 @@ async function ofCoverage(
 }
 
 /** The changes of the Project in the last seven days. The latest one that concerns people or keys comes before any later one. */
-async function ofProject({ records }: Site, { now }: OverviewOptions): Promise<readonly HealthCheck[]> {
-  const before = (entry?: number) => lastOf('project', records, now.getTime() - 7 * DAY_MS, entry);
+async function ofProject(
+  { records }: Site,
+  { now, scope }: OverviewOptions,
+): Promise<readonly HealthCheck[]> {
+  const before = (entry?: number) =>
+    lastOf('project', records, { scope, from: now.getTime() - 7 * DAY_MS }, entry);
   const checks: HealthCheck[] = [];
   for (let found = before(); found !== undefined; found = before(found.entry)) {
     const row = await records.row(found.entry).catch(() => undefined);
@@ -172,12 +176,12 @@ async function ofProject({ records }: Site, { now }: OverviewOptions): Promise<r
 function lastOf(
   type: keyof typeof DELIVERY_TYPES,
   records: RecordIndex,
-  from: number,
+  within: Pick<OverviewOptions, 'scope'> & { readonly from: number },
   before?: number,
 ): IndexedRecord | undefined {
-  const page = records.list({ scope: 'all', kind: 'other', from }, { limit: STATEMENTS_AT_ONCE, before });
+  const page = records.list({ ...within, kind: 'other' }, { limit: STATEMENTS_AT_ONCE, before });
   const last = page.records.find(({ predicateType }) => predicateType === DELIVERY_TYPES[type]);
-  return last ?? (page.next === undefined ? undefined : lastOf(type, records, from, page.next));
+  return last ?? (page.next === undefined ? undefined : lastOf(type, records, within, page.next));
 }
 
 const PLAIN: Readonly<Record<HealthState, string>> = {
@@ -198,7 +202,7 @@ const PARTS = [
 const withoutDetails = (checks: readonly HealthCheck[]): readonly HealthCheck[] =>
   [...Map.groupBy(checks, ({ part }) => PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook')].map(
     ([part, own]) => {
-      if (part === PROTECTION_PART && own[0] !== undefined) return own[0];
+      if ((part === PROTECTION_PART || part === 'Project') && own[0] !== undefined) return own[0];
       const state = worstOf(own);
       return {
         part,

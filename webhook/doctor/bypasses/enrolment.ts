@@ -2,6 +2,7 @@
 // A check of `countersign doctor`: whether the Project lists this cluster under `clusters`. With that list, approved records count only in
 // the listed clusters. A cluster is identified by the uid of its namespace kube-system.
 import type { Project } from '../../../engine/config/project.ts';
+import { ownServer } from '../../../project/installed.ts';
 import { type Diagnosis, diagnosesFor } from '../diagnosis.ts';
 
 /**
@@ -9,8 +10,13 @@ import { type Diagnosis, diagnosesFor } from '../diagnosis.ts';
  * list, and fails otherwise. `details` is the entry to paste.
  * @param name the name that the server has for its cluster, if any
  */
-export function checkEnrolment({ clusters }: Project, name: string | undefined, uid: string): Diagnosis {
+export function checkEnrolment(project: Project, name: string | undefined, uid: string): Diagnosis {
   const { ok, warn, fail } = diagnosesFor('enrolment');
+  const { clusters, recordSources = [] } = project;
+  // Such a server reads no records but its own, so there is nothing to confuse.
+  const isOnlyOwn = recordSources.every((source) => 'ledger' in source && source.ledger === 'own');
+  if (clusters === undefined && isOnlyOwn && ownServer(project)?.uid === uid)
+    return ok('the server of the Project belongs to this cluster, and is its only record source');
   const named = (clusters ?? []).filter((one) => name === undefined || one.name === name);
   const found = named.find((one) => one.uid === uid);
   if (found !== undefined) return ok(`this cluster is enrolled as ${JSON.stringify(found.name)}`);
