@@ -7,7 +7,7 @@ import { UsageError } from '../exit.ts';
 import { nameFrom } from './members.ts';
 
 /** The environment for the namespaces, and all environments with that one among them. */
-export interface Placement {
+interface Placement {
   readonly environment: Environment;
   readonly environments: readonly Environment[];
 }

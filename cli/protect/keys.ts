@@ -12,7 +12,7 @@ import { hostOf, type Io } from '../io.ts';
 import { type ForgeHost, hostNameOf } from './hosts.ts';
 
 /** The number of an account, and its usable keys without comments. */
-export interface AccountKeys {
+interface AccountKeys {
   readonly subject: string;
   readonly keys: readonly string[];
 }

@@ -6,7 +6,7 @@ import { peopleAmong } from '../../engine/config/deployers.ts';
 import { isAmong } from '../../engine/config/people.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { serverFor } from '../../engine/config/server.ts';
-import { approversGroup, ROLE, type Settings } from './roles.ts';
+import { approversGroup, type Settings } from './roles.ts';
 
 /** The people and the provider's groups behind a list of names. */
 function holders({ people = [], login }: Settings, from: readonly string[]): readonly string[] {
@@ -21,7 +21,7 @@ function holders({ people = [], login }: Settings, from: readonly string[]): rea
 
 export function summaryLines(settings: Settings, environment: Environment): readonly string[] {
   const { name, namespaces = [], approvals = [], deployers = [] } = environment;
-  const need = approvals.find(({ role }) => role === ROLE)?.count ?? 0;
+  const need = approvals.reduce((sum, { count }) => sum + count, 0);
   const jobs = deployers.filter((one) => typeof one !== 'string');
   const askers = [
     ...holders(settings, peopleAmong(deployers)),

@@ -12,7 +12,7 @@ export interface MockAccount {
   readonly isNoPerson?: boolean;
 }
 
-export interface MockForge {
+interface MockForge {
   readonly url: string;
   /** With these variables, `gitlab:bob` and `github:bob` are accounts of gitlab.com and github.com that are fetched from here. */
   readonly env: Readonly<Record<string, string>>;
