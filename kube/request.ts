@@ -4,6 +4,7 @@
 
 import { type IncomingMessage, request as requestHttp } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
+import type { Duplex } from 'node:stream';
 import { errorField } from '../base/error.ts';
 import { FILE_MAX_BYTES } from '../engine/manifest/index.ts';
 import { ClusterError } from './error.ts';
@@ -38,7 +39,7 @@ export async function send(
   }
 }
 
-export const unreachable = (url: URL, why: string, cause?: unknown): ClusterError =>
+const unreachable = (url: URL, why: string, cause?: unknown): ClusterError =>
   new ClusterError(
     'CLUSTER_UNAVAILABLE',
     `the API server ${JSON.stringify(url.host)} does not answer: ${why}`,
@@ -46,7 +47,7 @@ export const unreachable = (url: URL, why: string, cause?: unknown): ClusterErro
   );
 
 /** Explains a failed connection by its error code. For a proxy only the HTTP status is shown, because its address may hold a password. */
-export function reasonOf(cause: unknown): string {
+function reasonOf(cause: unknown): string {
   const status = /^Bad response: (\d{3})$/.exec(String(errorField(cause, 'message')))?.[1];
   if (status !== undefined) return `the proxy answered HTTP ${status}`;
   return String(errorField(cause, 'code') ?? 'no connection');
@@ -59,6 +60,28 @@ export function reasonOf(cause: unknown): string {
 export function stream(url: URL, options: RequestOptions, silenceMs: number): Promise<IncomingMessage> {
   return responseTo(url, options, { silenceMs }).catch((cause: unknown) => {
     throw cause instanceof ClusterError ? cause : unreachable(url, reasonOf(cause), cause);
+  });
+}
+
+/** Sends a request for another protocol. Resolves with the connection, or with the response that refuses. Rejects as `stream` does */
+export function switchProtocol(
+  url: URL,
+  options: RequestOptions,
+): Promise<{ readonly socket: Duplex } | { readonly refusal: IncomingMessage }> {
+  return new Promise((resolve, reject) => {
+    const sent = url.protocol === 'http:' ? requestHttp(url, options) : request(url, options);
+    sent.setTimeout(SILENCE_MS, () =>
+      sent.destroy(unreachable(url, `no data within ${SILENCE_MS / 1000} s`)),
+    );
+    sent.on('error', (cause) =>
+      reject(cause instanceof ClusterError ? cause : unreachable(url, reasonOf(cause), cause)),
+    );
+    sent.on('upgrade', (_, socket, head) => {
+      socket.setTimeout(0).setNoDelay().unshift(head);
+      resolve({ socket });
+    });
+    sent.on('response', (refusal) => resolve({ refusal }));
+    sent.end();
   });
 }
 

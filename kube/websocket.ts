@@ -2,16 +2,13 @@
 // A WebSocket client for the streaming routes of the API server. It has only what a port-forward needs: binary messages, with backpressure.
 // @see https://www.rfc-editor.org/rfc/rfc6455#section-5.2
 import { randomBytes } from 'node:crypto';
-import { request as requestHttp } from 'node:http';
-import { request } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { MIB } from '../base/units.ts';
 import { type ClusterAccess, refusalOf } from './access.ts';
 import { ClusterError } from './error.ts';
-import { bodyOf, reasonOf, unreachable } from './request.ts';
+import { bodyOf, switchProtocol } from './request.ts';
 
 const [CONTINUATION, BINARY, CLOSE, PING, PONG] = [0, 2, 8, 9, 10];
-const HANDSHAKE_MS = 30_000;
 /** The kubelet sends 32 KiB at once. */
 const MAX_MESSAGE_BYTES = 4 * MIB;
 
@@ -35,25 +32,11 @@ export async function upgrade(
     'sec-websocket-key': randomBytes(16).toString('base64'),
     'sec-websocket-protocol': protocol,
   };
-  return new Promise((resolve, reject) => {
-    const sent = (url.protocol === 'http:' ? requestHttp : request)(url, { ...options, headers });
-    sent.setTimeout(HANDSHAKE_MS, () =>
-      sent.destroy(Object.assign(new Error('silence'), { code: 'ETIMEDOUT' })),
-    );
-    sent.on('error', (cause) => reject(unreachable(url, reasonOf(cause), cause)));
-    sent.on('upgrade', (_, socket, head) => {
-      socket.setTimeout(0).setNoDelay().unshift(head);
-      resolve(socket);
-    });
-    sent.on('response', (response) => {
-      if (response.statusCode === 401) access.renew();
-      bodyOf(response, url).then(
-        (body) => reject(refusalOf(path, response.statusCode ?? 0, body, hint)),
-        reject,
-      );
-    });
-    sent.end();
-  });
+  const result = await switchProtocol(url, { ...options, headers });
+  if ('socket' in result) return result.socket;
+  const { statusCode = 0 } = result.refusal;
+  if (statusCode === 401) access.renew();
+  throw refusalOf(path, statusCode, await bodyOf(result.refusal, url), hint);
 }
 
 /** One frame of a client, which must be masked. */

@@ -1,48 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // The records that commands list, show and export: those of a ledger that this machine can open, or those of the Project's server.
-import {
-  AttestError,
-  type LedgerReader,
-  type LedgerRow,
-  type LedgerSearch,
-  type SearchQuery,
-  type SigstoreBundle,
-} from '../../attest/index.ts';
+import type { LedgerReader, LedgerRow, LedgerSearch } from '../../attest/index.ts';
 import { keptCheckpoint } from '../../attest/ledger/reading/reader.ts';
-import type { FindList } from '../../engine/record/listing.ts';
 import { readSource } from '../../project/files/read.ts';
 import { listsIn } from '../../project/ledger/lists.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { askedProject, withAskedServer } from '../server/asked.ts';
-import type { Server } from '../server/server.ts';
 import { findLedger } from './locate.ts';
 import { currentSearch, withReader } from './reading.ts';
-
-/** A statement with its index in the ledger. */
-export type RecordRow = Pick<LedgerRow, 'number' | 'payload'>;
-
-export interface Records {
-  /** Absent for a ledger that is opened directly. */
-  readonly server?: Server;
-  /** The newest matches first. `next` is the value of `before` for the next page. */
-  page(
-    query: SearchQuery,
-  ): Promise<{ readonly rows: readonly RecordRow[]; readonly next?: number | undefined }>;
-  /** Rejects with {AttestError} RECORD_UNKNOWN */
-  entry(index: number): Promise<RecordRow>;
-  /** The record with its proof. By default the proof leads to the first checkpoint that holds it. */
-  bundle(row: RecordRow, checkpoint?: 'newest' | { readonly file: string }): Promise<SigstoreBundle>;
-  /** Finds the list of objects of a large record. */
-  lists(row: RecordRow): Promise<FindList>;
-}
+import { serverRecords } from './served.ts';
+import { type Records, unknownRecord } from './source.ts';
 
 /** Opens the Project's server if no flag names a ledger, and otherwise that ledger. Closes it when the work is done. */
 export async function withRecords<T>(args: Args, io: Io, work: (records: Records) => Promise<T>): Promise<T> {
   const found = askedProject(args, findLedger(args).found);
   if (found === undefined) return withLocalRecords(args, io, work);
-  const { serverRecords } = await import('../server/records.ts');
   return withAskedServer(found, args, io, (server) => work(serverRecords(server)));
 }
 
@@ -80,11 +54,6 @@ async function entryOf(reader: LedgerReader, index: number): Promise<LedgerRow> 
       : `entry ${index} was removed by the rule ${JSON.stringify(rule)}`,
   );
 }
-
-export const unknownRecord = (message: string): AttestError =>
-  new AttestError('RECORD_UNKNOWN', message, {
-    hint: 'countersign records list shows the records; only checks with --record are stored',
-  });
 
 /** Reads a kept checkpoint that covers the record. @throws {UsageError} if it is not of this ledger, or is older than the record */
 function savedCheckpoint(index: number, file: string, reader: LedgerReader) {

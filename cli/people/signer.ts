@@ -13,9 +13,9 @@ import { keyRequest } from '../flags/signing.ts';
 import { requiredFlag } from '../flags/values.ts';
 import { hasServer, settingsFor } from '../server/find.ts';
 import { openKey, signEnvelope, signWithKey } from '../sign/key.ts';
+import { logIn, loginToken } from '../sign/login.ts';
 import { findSshSigner, signSshEnvelope, sshKeyIn } from '../sign/ssh.ts';
 import type { SigningContext } from './context.ts';
-import { logIn, loginToken } from './login.ts';
 
 export interface StatementSigner {
   /** Undefined if the person is known only after signing. */

@@ -6,7 +6,7 @@ import type { Deployer } from '../../engine/config/deployers.ts';
 import type { ProjectIssuer } from '../../engine/config/project.ts';
 import { serversOf } from '../../engine/config/server.ts';
 import { UsageError } from '../exit.ts';
-import { DEFAULT_URI } from '../people/loopback.ts';
+import { DEFAULT_URI } from '../sign/loopback.ts';
 import { type ForgeHost, jobIssuer } from './hosts.ts';
 import type { Settings } from './roles.ts';
 

@@ -7,7 +7,7 @@ import { DELIVERY_TYPES } from '../../engine/record/delivery.ts';
 import { decisionOf } from '../../engine/record/predicate.ts';
 import { summarizeStatement } from '../../engine/record/summary.ts';
 import { appliedOf, appliedText } from '../../reports/ledger/delivered.ts';
-import type { RecordRow, Records } from '../ledger/records.ts';
+import type { RecordRow, Records } from '../ledger/source.ts';
 
 /** Only the newest statement of each cluster is shown, so older ones need not be read. */
 const MOST = 1_000;

@@ -5,7 +5,7 @@ import { csvLine } from '../../base/escape/csv.ts';
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { type Summary, summarizeStatement } from '../../engine/record/summary.ts';
-import type { RecordRow } from '../ledger/records.ts';
+import type { RecordRow } from '../ledger/source.ts';
 
 /** One record as it is listed. */
 export interface RecordLine extends Summary {

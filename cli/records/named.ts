@@ -7,13 +7,8 @@ import { type Args, onlyArgument } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { findLedger } from '../ledger/locate.ts';
-import {
-  type RecordRow,
-  type Records,
-  unknownRecord,
-  withLocalRecords,
-  withRecords,
-} from '../ledger/records.ts';
+import { withLocalRecords, withRecords } from '../ledger/records.ts';
+import { type RecordRow, type Records, unknownRecord } from '../ledger/source.ts';
 import { askedProject, refuseServerFlags } from '../server/asked.ts';
 
 /** The positional argument of a command about one record: its index in the ledger, or the id of its decision. @throws {UsageError} */

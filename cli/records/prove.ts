@@ -9,7 +9,7 @@ import type { Args, Command } from '../args.ts';
 import type { ExitCode } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import type { Io } from '../io.ts';
-import type { RecordRow, Records } from '../ledger/records.ts';
+import type { RecordRow, Records } from '../ledger/source.ts';
 import { ASKING_FLAGS } from '../server/flags.ts';
 import { recordName, withRecord } from './named.ts';
 

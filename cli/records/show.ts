@@ -20,7 +20,7 @@ import { type ExitCode, UsageError } from '../exit.ts';
 import { LEDGER_FLAGS } from '../flags/ledger.ts';
 import { formatOf } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import type { RecordRow } from '../ledger/records.ts';
+import type { RecordRow } from '../ledger/source.ts';
 import { ASKING_FLAGS } from '../server/flags.ts';
 import { appliedLines } from './applied.ts';
 import { recordName, withRecord } from './named.ts';

@@ -11,8 +11,8 @@ import {
   type RollbackView,
   type SetContent,
 } from '../../engine/delivery/request/view.ts';
-import { isDecision } from '../check/server/shape.ts';
 import type { Server, ServerRequest } from './server.ts';
+import { isDecision } from './shape.ts';
 
 type Query = Readonly<Record<string, string | readonly string[] | undefined>>;
 

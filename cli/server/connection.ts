@@ -3,7 +3,6 @@
 import { Agent as PlainAgent } from 'node:http';
 import { Agent } from 'node:https';
 import { type Duplex, PassThrough } from 'node:stream';
-import { connect } from 'node:tls';
 import { AttestError } from '../../attest/error.ts';
 import { exchange, type HttpRequest, type HttpResponse, send } from '../../attest/oci/http.ts';
 import { proxyAgentOptions, usableProxyFor } from '../../attest/oci/proxy.ts';
@@ -95,14 +94,17 @@ function agentOf({ url, ca, dial }: ServerAddress, rejectUnauthorized: boolean):
   const tls = { rejectUnauthorized, ...(ca === undefined ? {} : { ca }) };
   const proxy = dial === undefined ? usableProxyFor(url) : undefined;
   const agent = new Agent({ keepAlive: true, ...tls, ...(proxy && proxyAgentOptions(proxy)) });
-  if (dial !== undefined)
-    agent.createConnection = (_options, done) => {
-      dial()
-        .then((socket) => connect({ ...tls, socket, servername: url.hostname }))
-        .then((socket) => done?.(null, socket))
-        .catch((error: Error) => done?.(error, new PassThrough()));
-      return undefined;
-    };
+  if (dial === undefined) return agent;
+  const secure = agent.createConnection.bind(agent);
+  agent.createConnection = (options, done) => {
+    dial()
+      .then((socket) => {
+        const over = { ...options, socket };
+        done?.(null, secure(over) ?? socket.destroy());
+      })
+      .catch((error: Error) => done?.(error, new PassThrough()));
+    return undefined;
+  };
   return agent;
 }
 

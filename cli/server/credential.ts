@@ -18,9 +18,9 @@ import { readSource } from '../../project/files/read.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
-import { readToken } from '../inputs/tokens.ts';
+import { readToken } from '../flags/token.ts';
 import type { Io } from '../io.ts';
-import { loginToken } from '../people/login.ts';
+import { loginToken } from '../sign/login.ts';
 import { findSshSigner, type SshSigner } from '../sign/ssh.ts';
 import type { ServerRequest } from './server.ts';
 

@@ -3,7 +3,7 @@
 import { readSource } from '../../project/files/read.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
-import { readToken } from '../inputs/tokens.ts';
+import { readToken } from '../flags/token.ts';
 import type { Io } from '../io.ts';
 import { openConnection } from './connection.ts';
 import type { ServerCalls } from './server.ts';

@@ -18,8 +18,9 @@ import { type DecisionRecord, readRecorded, recordedFrom } from '../../reports/l
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
-import { type Records, withLocalRecords } from '../ledger/records.ts';
-import { serverRecords } from '../server/records.ts';
+import { withLocalRecords } from '../ledger/records.ts';
+import { serverRecords } from '../ledger/served.ts';
+import { type Records } from '../ledger/source.ts';
 import type { Server } from '../server/server.ts';
 
 /** The change that is followed, as its record states it. */

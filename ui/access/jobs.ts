@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Authenticates commands and CI jobs on the `/v1` API, by an id token or an SSH signature. The Project gives each caller its scope, the
 // environments that it may read. A credential may be used many times here, so that a job can poll.
+import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { TokenIssuer, TokenUses } from '../../attest/tokens/index.ts';
 import type { Project } from '../../engine/config/project.ts';
@@ -24,8 +25,9 @@ export function openJobAuthentication({
   const opened = new WeakMap<Project, readonly TokenIssuer[]>();
   return async (request) => {
     const project = found()?.project;
-    const [serverKey] = (await server?.recordKeys()) ?? [];
-    if (project === undefined || serverKey === undefined)
+    // Without a server there is no key that a signature or a login could name.
+    const [serverKey = randomBytes(32)] = (await server?.recordKeys()) ?? [];
+    if (project === undefined)
       throw refused('the server has no Project, so it trusts no issuer of id tokens');
     const issuers = opened.get(project) ?? issuersOf(project);
     opened.set(project, issuers);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The public route with which a command verifies the server before it sends a credential: the record key signs the caller's nonce and the CAs.
-import type { Request, Response } from 'express';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isProofNonce, signProof } from '../../attest/requests/index.ts';
 import type { Signer } from '../../attest/sign/key.ts';
 import { oneAtATime } from '../../base/async.ts';
+import { queryOf } from '../api/check/caller.ts';
 import { WebhookError } from '../error.ts';
-import { refuse } from '../http/reply.ts';
+import { refuse, sendJson } from '../http/reply.ts';
 
 export interface ProofSettings {
   readonly signer: Pick<Signer, 'sign'>;
@@ -19,12 +20,12 @@ const MOST_WAITING = 32;
 export function proofRoute({
   signer,
   authorities,
-}: ProofSettings): (request: Request, response: Response) => Promise<void> {
+}: ProofSettings): (request: IncomingMessage, response: ServerResponse) => Promise<void> {
   let waiting = 0;
   const inTurn = oneAtATime();
   return async (request, response) => {
-    const { nonce } = request.query;
-    if (typeof nonce !== 'string' || !isProofNonce(nonce))
+    const nonce = queryOf(request).get('nonce') ?? '';
+    if (!isProofNonce(nonce))
       return refuse(
         request,
         response,
@@ -42,6 +43,6 @@ export function proofRoute({
     const proof = inTurn(() => signProof(nonce, authorities(), signer)).finally(() => {
       waiting -= 1;
     });
-    response.set('cache-control', 'no-store').json(await proof);
+    sendJson(response, 200, JSON.stringify(await proof));
   };
 }

@@ -14,8 +14,8 @@ import { proveRecord } from '../../../engine/record/prove.ts';
 import type { ObjectSet } from '../../../engine/record/set.ts';
 import { isPageAddress } from '../../../reports/html/report/check_report.ts';
 import { warningsIn } from '../../server/connection.ts';
+import { isDecision, titlesIn } from '../../server/shape.ts';
 import { decidedSet } from './set.ts';
-import { isDecision, titlesIn } from './shape.ts';
 
 /** The values that the response must match. */
 export interface ExpectedResponse {

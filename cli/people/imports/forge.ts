@@ -16,7 +16,7 @@ import {
 import type { ApprovalRule, Forge, ForgeVia, ImportRule } from '../../../engine/config/people.ts';
 import type { Args, Flags } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
-import { readTokenFile } from '../../inputs/tokens.ts';
+import { readTokenFile } from '../../flags/token.ts';
 import type { Io } from '../../io.ts';
 import type { SigningContext } from '../context.ts';
 

@@ -7,7 +7,7 @@ import { verifyToken } from '../../../attest/tokens/index.ts';
 import { parseCommand } from '../../../cli/args.ts';
 import type { Io } from '../../../cli/io.ts';
 import { approve } from '../../../cli/people/approve.ts';
-import { loginToken } from '../../../cli/people/login.ts';
+import { loginToken } from '../../../cli/sign/login.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../../project/installation.ts';
 import { issuersOf } from '../../../project/people/issuers.ts';

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Checks the shape of a decision from a server. Everything that reports read must be there before anything is printed.
 
-import { isRecord } from '../../../base/json/fields.ts';
-import type { Decision, Finding } from '../../../engine/index.ts';
+import { isRecord } from '../../base/json/fields.ts';
+import type { Decision, Finding } from '../../engine/index.ts';
 
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isOptional = (value: unknown): boolean => value === undefined || isText(value);

@@ -7,8 +7,8 @@ import { parseStrict } from '../../base/json/strict.ts';
 import { LARGE_PREDICATE_TYPE } from '../../engine/record/listing.ts';
 import { summarizeStatement } from '../../engine/record/summary.ts';
 import { readSource } from '../../project/files/read.ts';
-import { type RecordRow, type Records, unknownRecord } from '../ledger/records.ts';
-import type { Server } from './server.ts';
+import type { Server } from '../server/server.ts';
+import { type RecordRow, type Records, unknownRecord } from './source.ts';
 
 interface FoundRecord {
   readonly entry: number;
