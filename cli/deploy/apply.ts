@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Applies objects by server-side apply, and deletes those that a change removes. Dry runs come first, so that a refusal leaves nothing half done.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { oneLine } from '../../base/escape/log.ts';
 import { textAt } from '../../base/json/fields.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
 import { quotesDenial } from '../../engine/delivery/gitops/progress/progress.ts';
 import { isDefinitionId, isNamespace, splitObjectId } from '../../engine/delivery/ids.ts';
 import { ClusterError } from '../../kube/error.ts';
+import { hostOf } from '../io.ts';
 import { objectName } from '../people/sets/change_text.ts';
 import type { WriteResult } from './cluster.ts';
 import { ApplyError, type InCluster, type Objects } from './deployment.ts';
@@ -65,28 +65,36 @@ const lineOf = ({ id, message }: Refusal): string => `${objectName(id)}: ${messa
 /**
  * Finds out, before people are asked, whether the cluster would refuse the writes whatever they approve. The webhook's denials are expected
  * until then, and are returned.
+ * @param isByHelm Helm removes the fields that it has applied before, and is less strict. So only a new object is known to be invalid
  * Rejects with {ClusterError} CLUSTER_REFUSED
  */
-export async function refuseUnappliable(writes: Writes, run: InCluster): Promise<readonly Refusal[]> {
+export async function refuseUnappliable(
+  writes: Writes,
+  run: InCluster,
+  isByHelm = false,
+): Promise<readonly Refusal[]> {
   const { denied = [], others = [] } = Object.groupBy(await refusedDryRuns(writes, run), ({ message }) =>
     quotesDenial(message) ? 'denied' : 'others',
   );
   for (const refusal of others.filter((one) => isLasting(one, writes.objects))) {
-    if (refusal.status !== 422 || !IMMUTABLE.test(refusal.message))
-      throw new ClusterError(
-        'CLUSTER_REFUSED',
-        `the change could not be applied, so nobody is asked: ${lineOf(refusal)}`,
-        {
-          hint: [401, 403].includes(refusal.status)
-            ? 'use a kubeconfig with this right, or let Flux or Argo CD apply the change with --gitops'
-            : 'correct the object or prepare the cluster, then run this command again',
-        },
-      );
+    const { id, status, message } = refusal;
+    const isImmutable = status === 422 && IMMUTABLE.test(message);
     // A hook is deleted before it runs again.
-    if (!isHookObject(writes.objects.get(refusal.id) ?? Buffer.from('{}')))
-      run.io.err(
-        `warning: ${oneLine(`${objectName(refusal.id)} changes an immutable field, so you must delete it after the approvals`)}\n`,
-      );
+    if (isImmutable && !isHookObject(writes.objects.get(id) ?? Buffer.from('{}')))
+      hostOf(run.io).warn(`${objectName(id)} changes an immutable field`, 'delete it after the approvals');
+    const isUnsure =
+      isByHelm &&
+      (status >= 500 || status === 400 || (status === 422 && (await run.cluster.read(id)) !== undefined));
+    if (isImmutable || isUnsure) continue;
+    throw new ClusterError(
+      'CLUSTER_REFUSED',
+      `the change could not be applied, so nobody is asked: ${lineOf(refusal)}`,
+      {
+        hint: [401, 403].includes(status)
+          ? 'use a kubeconfig with this right, or let Flux or Argo CD apply the change with --gitops'
+          : 'correct the object or prepare the cluster, then run this command again',
+      },
+    );
   }
   return denied;
 }

@@ -24,6 +24,8 @@ export interface ClusterObjects {
   list(group: string, kind: string): Promise<readonly unknown[]>;
   /** Server-side apply. Approved values win over those of other field managers. */
   apply(id: string, json: Uint8Array, isDryRun?: boolean): Promise<WriteResult>;
+  /** Sends an update that changes nothing. */
+  touch(id: string): Promise<WriteResult>;
   /** An object that is missing counts as deleted. */
   delete(id: string, isDryRun?: boolean): Promise<WriteResult>;
 }
@@ -96,6 +98,12 @@ export function clusterObjects(api: ClusterApi, context: string | undefined): Cl
         `fieldManager=countersign&force=true${dryRun(isDryRun)}`,
         { method: 'PATCH', contentType: 'application/apply-patch+yaml', body: json },
       ),
+    touch: async (id) =>
+      write(await pathOf(id), 'fieldManager=countersign', {
+        method: 'PATCH',
+        contentType: 'application/merge-patch+json',
+        body: {},
+      }),
     async delete(id, isDryRun = false) {
       const result = await write(await pathOf(id), `propagationPolicy=Background${dryRun(isDryRun)}`, {
         method: 'DELETE',

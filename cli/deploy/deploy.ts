@@ -3,7 +3,7 @@
 // - plan.ts, rollback.ts and remove.ts find out what to ask for and how to apply it. They only read and make dry runs.
 // - request.ts asks the server, with the links of links.ts, and approvals.ts waits.
 // - delivery.ts chooses the way: helm/, a program (program.ts), or server-side apply (apply.ts, objects.ts, cluster.ts).
-// - follow.ts waits until the change is ready, and report.ts prints.
+// - follow.ts waits until the change is ready, record.ts writes its record, and report.ts prints.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,10 +14,13 @@ import { lazyRenderer } from '../../project/discover/renderer.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Command } from '../args.ts';
-import { type ExitCode, UsageError } from '../exit.ts';
+import { type ExitCode, exitOf, UsageError } from '../exit.ts';
+import { failOnOf } from '../flags/fail_on.ts';
 import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { layoutOf } from '../flags/layout.ts';
+import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import type { Io } from '../io.ts';
+import { reportingErrors } from '../output/error_report.ts';
 import { parseTargets, type ReportTarget, reserveReportSpace } from '../output/report.ts';
 import { readApplication } from '../server/changes.ts';
 import { clusterOf, openServer, protectedEnvironment } from '../server/index.ts';
@@ -32,8 +35,9 @@ import { applicationOf, DEPLOY_FLAGS } from './flags.ts';
 import { followChange, gitOpsTargets } from './follow.ts';
 import { planChange } from './plan.ts';
 import { programsEnded } from './program.ts';
+import { keepRecord } from './record.ts';
 import { planRemoval } from './remove.ts';
-import { keepRecord, type Outcome, showChange, showResult } from './report.ts';
+import { type Outcome, showChange, showResult } from './report.ts';
 import { provedSet } from './request.ts';
 import { planRollback } from './rollback.ts';
 
@@ -58,6 +62,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     throw args.has('gitops')
       ? new UsageError('--gitops and a command exclude each other', 'give one of them')
       : new UsageError('no command follows --', 'for example: countersign deploy PATH -- kubectl apply -f -');
+  const targets = parseTargets(args.list('format'));
+  const about = {
+    version: findInstallation().version,
+    paths: args.positionals,
+    project: args.text('project'),
+    environment: args.text('env'),
+  };
   const stop = new AbortController();
   const folder = mkdtempSync(join(tmpdir(), 'countersign-deploy-'));
   const writePrivate = (name: string, content: string | Uint8Array): string => {
@@ -71,11 +82,12 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     }),
   );
   try {
-    const work = withDeployment({ args, io, writePrivate, stopped: stop.signal }).catch((error: unknown) => {
-      if (!stop.signal.aborted) throw error;
-      return interrupted;
-    });
-    const exit = await Promise.race([work, interrupted]);
+    const work = () =>
+      withDeployment({ args, io, writePrivate, stopped: stop.signal }, targets).catch((error: unknown) => {
+        if (!stop.signal.aborted) throw error;
+        return interrupted;
+      });
+    const exit = await Promise.race([reportingErrors(work, targets, io, about), interrupted]);
     if (exit === undefined) io.err('interrupted: run the same command again to continue\n');
     return exit ?? 7;
   } finally {
@@ -86,13 +98,14 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 /** Reads the flags, and opens the Project, the cluster and the server. */
 async function withDeployment(
   start: Pick<Deployment, 'args' | 'io' | 'writePrivate' | 'stopped'>,
+  targets: readonly ReportTarget[],
 ): Promise<ExitCode> {
   const { args, io } = start;
-  const targets = parseTargets(args.list('format'));
   const application = applicationOf(args);
   // These report a wrong value before anything is read.
   durationOf(args, 'timeout', '1h');
   layoutOf(args, () => []);
+  failOnOf(args);
   gitOpsObjectsOf(args);
   const installation = findInstallation();
   const reader = openYamlReader(installation.toolchain);
@@ -153,8 +166,18 @@ async function openCluster({
     : undefined;
 }
 
+/** The flags for rendering that also name an application or its release. */
+const NAMING_FLAGS = ['release', 'namespace', 'from'];
+
 async function withPlan(deployment: Deployment, targets: readonly ReportTarget[]): Promise<ExitCode> {
   const { args, io, installation, reader } = deployment;
+  const idle = [...Object.keys(RENDER_FLAGS), 'exclude'].filter(
+    (flag) => args.has(flag) && !NAMING_FLAGS.includes(flag),
+  );
+  if ((args.has('rollback') || args.has('remove')) && idle.length > 0)
+    io.err(
+      `note: nothing is rendered, so --${idle.join(', --')} ${idle.length === 1 ? 'has' : 'have'} no effect\n`,
+    );
   if (args.has('rollback')) return carryOut(await planRollback(deployment), targets, deployment);
   if (args.has('remove')) return carryOut(await planRemoval(deployment), targets, deployment);
   const renderer = lazyRenderer({ toolchain: installation.toolchain, yaml: reader, now: io.now() });
@@ -173,6 +196,14 @@ async function carryOut(
   const { args, io, stopped } = deployment;
   const asked = await plan.ask();
   await showChange(asked, plan, deployment);
+  const { decision } = asked.view;
+  if (decision !== undefined && exitOf({ ...decision, verdict: 'allow' }, failOnOf(args)) === 1) {
+    const sources = [
+      { source: 'rules', state: 'denied', message: 'there are warnings, and --fail-on is warn' },
+    ] as const;
+    await showResult({ change: asked, plan, outcome: { result: 'denied', sources } }, targets, deployment);
+    return 1;
+  }
   const deliverers = await gitOpsTargets(asked.objects, deployment);
   const change = await awaitRelease(
     asked,
@@ -194,7 +225,7 @@ async function carryOut(
     return isWaiting ? 7 : 1;
   }
   stopped.throwIfAborted();
-  const bundle = keepRecord(change, deployment);
+  const kept = keepRecord(change, deployment);
   io.err(args.has('gitops') ? 'the change is released\n' : 'the change is released; applying it\n');
   const outcome = await plan.apply(change).then(
     () => followChange(change, deliverers, durationOf(args, 'timeout', '15m'), deployment),
@@ -204,6 +235,6 @@ async function carryOut(
       return { result, sources: [{ source: error.source, ...error.progress }] } as const satisfies Outcome;
     },
   );
-  await showResult({ change, plan, outcome, bundle }, targets, deployment);
+  await showResult({ change, plan, outcome, kept }, targets, deployment);
   return EXITS[outcome.result];
 }

@@ -24,7 +24,12 @@ export interface ProvedSet extends VerifiedContent {
 
 /** A change as the server shows it, verified. */
 export interface Change extends ProvedSet {
-  readonly view: ChangeView;
+  /** A rollback has no new decision. */
+  readonly view: Pick<
+    ChangeView,
+    'state' | 'note' | 'version' | 'isKnown' | 'approvals' | 'titles' | 'statements' | 'page'
+  > &
+    Partial<Pick<ChangeView, 'decision'>>;
 }
 
 /** One run of `deploy`. */

@@ -5,6 +5,7 @@ import { APPLICATION } from '../../engine/evaluate/metadata.ts';
 import { type Args, excluding, type Flags, needing, withTopic } from '../args.ts';
 import { statedHeading } from '../check/change.ts';
 import { UsageError } from '../exit.ts';
+import { FAIL_ON_FLAG } from '../flags/fail_on.ts';
 import { FILE_FLAG } from '../flags/file.ts';
 import { LAYOUT_FLAGS } from '../flags/layout.ts';
 import { SEARCH_FLAGS } from '../flags/search.ts';
@@ -41,7 +42,7 @@ export const DEPLOY_FLAGS: Flags = {
   rollback: {
     value: 'ID',
     bare: PREVIOUS,
-    help: 'return to the previous change, or with --rollback=ID to that one; needs no new approval',
+    help: 'return to the previous change, without new approvals; after a rollback, only --rollback=ID goes back further',
   },
   timeout: {
     value: 'DURATION',
@@ -59,7 +60,7 @@ export const DEPLOY_FLAGS: Flags = {
   },
   ...LAYOUT_FLAGS,
   exclude: SEARCH_FLAGS.exclude,
-  ...DELETE_FLAG,
+  ...excluding('rollback', { ...FAIL_ON_FLAG, ...excluding('remove', DELETE_FLAG) }),
   ...withTopic('Flux and Argo CD', {
     gitops: { help: 'apply nothing: wake Flux or Argo CD after the approvals, and follow it' },
     ...needing(['gitops'], {

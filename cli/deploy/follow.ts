@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows an applied change until the server has read it back and found it ready. With `--gitops`, it wakes and follows Flux or Argo CD too.
+import { codeOf, messageOf } from '../../base/error.ts';
 import { textAt } from '../../base/json/fields.ts';
 import { claimedSourceOf } from '../../engine/delivery/actor/tools.ts';
 import { awaitedObjects } from '../../engine/delivery/gitops/progress/ledger.ts';
+import { type Progress, waiting } from '../../engine/delivery/gitops/progress/progress.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
 import { readListing } from '../../engine/record/listing.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
@@ -12,7 +14,7 @@ import {
   gitOpsObjectsOf,
   reconcileRequester,
 } from '../wait/deliverers.ts';
-import { follow, type ProgressSource, type WaitOutcome } from '../wait/follow.ts';
+import { follow, type ProgressSource, TRANSIENT_ERRORS, type WaitOutcome } from '../wait/follow.ts';
 import { statementsOf } from '../wait/statements.ts';
 import { inCluster } from './delivery.ts';
 import type { Change, Deployment, InCluster, Objects } from './deployment.ts';
@@ -47,6 +49,19 @@ export function progressOf(
   );
 }
 
+/** Waits for a server that restarts, and gives up when another change has replaced this one. A rollback begins as a replaced change. */
+function patient(source: ProgressSource, { args }: Deployment): ProgressSource {
+  async function look(): Promise<Progress> {
+    const progress = await source.look().catch((error: unknown) => {
+      if (!TRANSIENT_ERRORS.includes(codeOf(error))) throw error;
+      return waiting(messageOf(error));
+    });
+    const isReplaced = / replaced this set at /.test(progress.message) && !args.has('rollback');
+    return isReplaced ? { ...progress, state: 'denied' } : progress;
+  }
+  return { ...source, look };
+}
+
 /** The server's statements prove which objects arrived, so the revision that Flux or Argo CD reports need not be compared. */
 export function followChange(
   change: Change,
@@ -61,7 +76,12 @@ export function followChange(
       : targets.map((one) => delivererSource(api, one, { revision: undefined, isProved: true }));
   const trigger = api === undefined ? async () => undefined : reconcileRequester(api, targets, run.io);
   return follow(
-    { sources: [progressOf(change, run), ...deliverers], timeoutMs, graceMs: GRACE_MS, trigger },
+    {
+      sources: [patient(progressOf(change, run), run), ...deliverers],
+      timeoutMs,
+      graceMs: GRACE_MS,
+      trigger,
+    },
     run.io,
   );
 }

@@ -63,7 +63,7 @@ export async function planChange(run: Deployment, builtIn: Renderer): Promise<Pl
   };
 }
 
-/** Lets findings name the line of a template or value, if the built-in Helm renders the same. It runs only for a finding. */
+/** Lets findings name the line of a template or value, if the built-in Helm renders the object alike. It runs only for a finding. */
 function traced(
   { source, ...rest }: RenderedStream,
   renderBuiltIn: () => Promise<RenderedStream>,
@@ -78,7 +78,9 @@ function traced(
         own ??= renderBuiltIn().catch((error: unknown) => void refusalOf(error));
         const other = (await own)?.source;
         const [mine, its] = [source, other ?? source].map(({ bytes }) =>
-          lines(bytes).slice(0, value.location.line).join('\n'),
+          lines(bytes)
+            .slice(value.document.line - 1, value.location.line)
+            .join('\n'),
         );
         return (mine === its ? await other?.trace?.(value) : undefined) ?? value.location;
       },

@@ -1,19 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // What `deploy` prints: the change with its findings and its difference, and at the end the result with the record.
-import { mkdirSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
-import { shellWord } from '../../base/escape/shell.ts';
-import { ignoreInGit } from '../../base/files/gitignore.ts';
 import { isApprovalRule } from '../../engine/approvals/index.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
-import { changeFilesOf, OBJECTS_FILE } from '../../engine/delivery/bundle/files.ts';
 import { idOf } from '../../engine/delivery/request/state.ts';
 import type { Decision } from '../../engine/index.ts';
-import { writeChange } from '../../project/changes/write.ts';
 import { withPlaces } from '../../project/discover/trace_findings.ts';
-import { isPageAddress } from '../../reports/html/report/check_report.ts';
 import { layoutOf } from '../flags/layout.ts';
 import { mayColour } from '../io.ts';
 import type { ReportContext } from '../output/context.ts';
@@ -23,6 +16,7 @@ import { differenceText } from '../people/sets/change_text.ts';
 import type { WaitOutcome } from '../wait/follow.ts';
 import type { Change, Deployment, Plan } from './deployment.ts';
 import { leftBehind } from './objects.ts';
+import { commandOf, type KeptRecord, projectFlag, verifyCommand } from './record.ts';
 
 /** The end of a run. `waiting` is for approvals, and `timed-out` for the cluster. */
 export interface Outcome {
@@ -33,18 +27,13 @@ export interface Outcome {
 const lines = (all: readonly (string | undefined)[]): string =>
   all.flatMap((line) => (line === undefined ? [] : [`${oneLine(line)}\n`])).join('');
 
-const command = (...words: readonly string[]): string => ['countersign', ...words].map(shellWord).join(' ');
-
-const projectFlag = ({ args }: Deployment): readonly string[] =>
-  args.list('project').flatMap((file) => ['--project', file]);
-
-/** No signature covers the address, so only a plain one is printed. */
-const pageOf = ({ view: { page } }: Change): string | undefined =>
-  page !== undefined && isPageAddress(page) ? page : undefined;
+/** No signature covers the address, so only a plain one that ends with the id is printed. */
+const pageOf = ({ set, view: { page = '' } }: Change): string | undefined =>
+  /^https?:\/\/[\w.:[\]-]+\/[\w./%-]+$/.test(page) && page.endsWith(idOf({ set })) ? page : undefined;
 
 function approveCommand(change: Change, run: Deployment): string {
   const isAmbiguous = run.found.project.environments.filter(isProtected).length > 1;
-  return command(
+  return commandOf(
     'approve',
     idOf(change),
     ...(isAmbiguous ? ['--env', run.environment.name] : []),
@@ -52,10 +41,10 @@ function approveCommand(change: Change, run: Deployment): string {
   );
 }
 
-const placedDecision = ({ view }: Change, { read }: Plan): Promise<Decision> | Decision =>
+const placedDecision = (decision: Decision, { read }: Plan): Promise<Decision> | Decision =>
   read === undefined
-    ? view.decision
-    : withPlaces(view.decision, { sources: read.inputs.sources, documents: read.documents });
+    ? decision
+    : withPlaces(decision, { sources: read.inputs.sources, documents: read.documents });
 
 const contextOf = (
   { view }: Change,
@@ -69,26 +58,29 @@ const contextOf = (
   ...(read && { skipped: read.skipped, sources: read.inputs.sources }),
 });
 
+/** The report of `check`. Missing approvals are no failure in it, because this command waits for them. */
+async function findingsText(whole: Decision, context: ReportContext, plan: Plan): Promise<string> {
+  const findings = (await placedDecision(whole, plan)).findings.filter(({ rule }) => !isApprovalRule(rule));
+  const isPassed = whole.verdict !== 'error' && findings.every(({ result }) => result !== 'fail');
+  const text = textReport({ ...whole, findings, verdict: isPassed ? 'allow' : whole.verdict }, context);
+  return text.replace(/^(\S*)allowed(?=\S*: \d+ failure)/m, '$1rules passed');
+}
+
 /** Prints the findings, the difference from what runs, the id, and how to approve. */
 export async function showChange(change: Change, plan: Plan, run: Deployment): Promise<void> {
   const { args, io, say, current, application, environment } = run;
-  const { state, revision } = change.view;
+  const { state, decision } = change.view;
+  const revision = change.heading?.revision;
   const isRollback = args.has('rollback');
-  const decision = await placedDecision(change, plan);
-  // Missing approvals are no failure here: this command waits for them.
-  const findings = decision.findings.filter(({ rule }) => !isApprovalRule(rule));
-  if (findings.length > 0 && !isRollback) {
-    const isPassed = decision.verdict === 'deny' && findings.every(({ result }) => result !== 'fail');
-    const context = {
-      ...contextOf(change, plan, run),
-      colour: say === io.out && mayColour(io),
-      explanation: command('explain', decision.id, ...projectFlag(run)),
-    };
-    const report = textReport(
-      { ...decision, findings, verdict: isPassed ? 'allow' : decision.verdict },
-      context,
+  if (decision !== undefined) {
+    const explanation = commandOf('explain', decision.id, ...projectFlag(run));
+    say(
+      await findingsText(
+        decision,
+        { ...contextOf(change, plan, run), colour: say === io.out && mayColour(io), explanation },
+        plan,
+      ),
     );
-    say(isPassed ? report.replace(/^(\S*)allowed(?=\S*: \d+ failure)/m, '$1rules passed') : report);
   }
   const deletes = isRollback
     ? leftBehind(current?.objects, change.objects)
@@ -112,26 +104,6 @@ export async function showChange(change: Change, plan: Plan, run: Deployment): P
   );
 }
 
-/** Writes the change bundle of a released change, and returns its path. */
-export function keepRecord(change: Change, { args, found }: Deployment): string {
-  const { listing, objects, record } = change.content;
-  const statements = change.view.statements.map((text) => Buffer.from(text, 'base64'));
-  const files = changeFilesOf({
-    listing,
-    documents: [],
-    record: Buffer.from(`${JSON.stringify(record)}\n`),
-    statements,
-  });
-  const path =
-    args.text('bundle') ?? relative('.', join(found.directory, '.countersign', 'deployed', idOf(change)));
-  if (!args.has('bundle')) {
-    mkdirSync(dirname(path), { recursive: true });
-    ignoreInGit(dirname(path), ['*']);
-  }
-  writeChange(path, new Map([...files, [OBJECTS_FILE, Buffer.from(objects)]]));
-  return path;
-}
-
 const WORDS: Readonly<Record<Outcome['result'], string>> = {
   applied: 'is stored and ready in',
   waiting: 'waits for approvals in',
@@ -142,40 +114,33 @@ const WORDS: Readonly<Record<Outcome['result'], string>> = {
   'timed-out': 'is not ready yet in',
 };
 
-/** Prints the result, and writes the reports of `--format`. `bundle` is the path of the record, if the change was released. */
+interface Ending {
+  readonly change: Change;
+  readonly plan: Plan;
+  readonly outcome: Outcome;
+  /** Absent unless the change was released. */
+  readonly kept?: KeptRecord;
+}
+
+/** Prints the result, and writes the reports of `--format`. */
 export async function showResult(
-  {
-    change,
-    plan,
-    outcome,
-    bundle,
-  }: { readonly change: Change; readonly plan: Plan; readonly outcome: Outcome; readonly bundle?: string },
+  { change, plan, outcome, kept }: Ending,
   targets: readonly ReportTarget[],
   run: Deployment,
 ): Promise<void> {
   const { args, io, say, environment, application } = run;
   const { result, sources } = outcome;
   const { state, approvals, decision } = change.view;
-  // The record counts only for some hours before its objects are first applied, so the command names its time.
-  const verify =
-    bundle &&
-    command(
-      'verify',
-      'change',
-      bundle,
-      '--env',
-      environment.name,
-      '--at',
-      change.predicate.time,
-      ...projectFlag(run),
-    );
-  const word = result === 'denied' && state !== 'released' ? state : result;
+  const bundle = kept?.path;
+  const verify = kept && result === 'applied' ? await verifyCommand(change, kept, run) : undefined;
+  const word = result === 'denied' && state !== 'released' && state !== 'waiting' ? state : result;
   const verb = result === 'applied' && args.has('remove') ? `has removed ${application} from` : WORDS[result];
   const text = lines([
     `${word}: change ${idOf(change)} ${verb} ${environment.name}`,
     ...sources.flatMap(({ source, message, details = [] }) => [
       `  ${source}: ${message}`,
-      ...details.map((detail) => `    ${detail}`),
+      // Secrets and finished hooks are never read back, which is no news after a success.
+      ...(result === 'applied' ? [] : details).map((detail) => `    ${detail}`),
     ]),
     ...(result === 'waiting' || result === 'timed-out'
       ? ['next: run the same command again to continue']
@@ -186,7 +151,7 @@ export async function showResult(
     ...{ apiVersion: 'countersign.dev/v1alpha1', kind: 'DeployResult', result, state },
     ...{ environment: environment.name, application, revision: change.heading?.revision },
     ...{ id: idOf(change), set: `sha256:${change.set}`, page: pageOf(change), approvals },
-    ...{ record: change.predicate.id, bundle, verify, sources, findings: decision.findings },
+    ...{ record: change.predicate.id, bundle, verify, sources, findings: decision?.findings ?? [] },
   });
   say(text);
   const { own = [], findings = [] } = Object.groupBy(targets, ({ format }) =>
@@ -194,6 +159,6 @@ export async function showResult(
   );
   const unsaid = own.filter(({ format, file }) => format === 'json' || file !== undefined);
   stageTexts(unsaid, io, ({ format }) => (format === 'json' ? `${json}\n` : text)).place();
-  if (findings.length > 0)
-    writeReports(await placedDecision(change, plan), findings, io, contextOf(change, plan, run));
+  if (decision !== undefined && findings.length > 0)
+    writeReports(await placedDecision(decision, plan), findings, io, contextOf(change, plan, run));
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // `deploy --rollback`: returns to the application's previous set. After a rollback the same command stays with that set, so an interrupted run
 // is finished, and never goes back twice.
+import { restsOnRecord, statementsBehind } from '../../engine/delivery/bundle/behind.ts';
+import { isSecretId } from '../../engine/delivery/drift/inspection.ts';
 import { isDefinitionId } from '../../engine/delivery/ids.ts';
 import { idOf } from '../../engine/delivery/request/state.ts';
 import { UsageError } from '../exit.ts';
-import { readChange, requestRollback } from '../server/changes.ts';
+import { readStatements, requestRollback } from '../server/changes.ts';
 import { type Writes, write } from './apply.ts';
 import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
 import type { Apply, Change, Deployment, InCluster, Plan, ProvedSet } from './deployment.ts';
@@ -20,7 +22,7 @@ import {
 } from './helm/release.ts';
 import { streamSource } from './helm/render.ts';
 import { isHookObject, leftBehind, only, withLiveValues } from './objects.ts';
-import { changeOf, provedSet } from './request.ts';
+import { provedSet } from './request.ts';
 
 /** Rejects with {UsageError} if there is nothing to return to; {ClusterError} CLUSTER_* */
 export async function planRollback(run: Deployment): Promise<Plan> {
@@ -39,21 +41,26 @@ export async function planRollback(run: Deployment): Promise<Plan> {
       run,
     ));
   async function ask(): Promise<Change> {
+    const rollback = { application, set: target.set, reason: args.text('reason') };
+    const { page, ...content } = await requestRollback(server, environment.name, rollback);
+    // The objects were verified before, so the response can only confirm them.
     const allowed = provedSet(
-      await requestRollback(server, environment.name, {
-        application,
-        set: target.set,
-        reason: args.text('reason'),
-      }),
+      { ...content, objects: target.content.objects, listing: target.content.listing },
       run,
     );
-    const view = await readChange(server, target.set, { environment: environment.name });
-    // The server calls the set replaced until its first object is stored again.
-    return changeOf(
-      { ...view, record: allowed.content.record, state: 'released', isKnown: true },
-      target.content.objects,
-      run,
+    const files = (await readStatements(server, environment.name)).map((bytes) => ({ bytes }));
+    const statements = statementsBehind(restsOnRecord(allowed.predicate), files).map(({ bytes }) =>
+      Buffer.from(bytes).toString('base64'),
     );
+    const view = {
+      state: 'released',
+      note: '',
+      version: '',
+      isKnown: true,
+      approvals: [],
+      titles: [],
+    } as const;
+    return { ...allowed, view: { ...view, statements, ...(page !== undefined && { page }) } };
   }
   return { ask, apply: (change) => apply({ ...change, deletes: added }) };
 }
@@ -111,17 +118,31 @@ async function prepareHelm(target: ProvedSet, writes: Writes, run: InCluster): P
       `revision ${last.number} of the release is ${last.status}, but it has changed nothing: change ${idOf(current)} still runs`,
       `to leave that change as well, use --rollback=${idOf(target)}`,
     );
-  await refuseUnreleasable(release, writes, run);
+  // A set lacks the values of Secrets, so they cannot be tried.
+  await refuseUnreleasable(
+    release,
+    { ...writes, objects: only(writes.objects, (id) => !isSecretId(id)) },
+    run,
+  );
+  const stored = await release.stored(wanted.number);
+  const inRelease = documentsOf(streamSource(release.name, stored.stream), {
+    ...run,
+    namespace: release.namespace,
+  });
+  const definitions = await withLiveValues(
+    only(writes.objects, (id) => isDefinitionId(id) && !inRelease.has(id)),
+    run.cluster,
+  );
   return async ({ deletes }) => {
     // Helm finds what to remove by comparing with its last revision, so an interrupted rollback must not be that one.
     if (fitting[0] === last && isUnfinished(last) && wanted !== last) await release.drop(last);
-    await write({ objects: only(writes.objects, isDefinitionId), deletes: [] }, run);
+    await write({ objects: definitions, deletes: [] }, run);
     if (wanted !== last || last.status !== 'deployed')
       await release.change([
         'rollback',
         release.name,
         String(wanted.number),
-        ...conflictFlags(release, await release.stored(wanted.number)),
+        ...conflictFlags(release, stored),
       ]);
     await write({ objects: new Map(), deletes }, run);
   };

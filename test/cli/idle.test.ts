@@ -283,6 +283,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report sample': 'env from to count seed changes trust state project ledger out key',
   'report vsa': 'trust project env cluster key state ledger out',
   'verify change': 'project env cluster at approvals no-policies format',
+  deploy: 'file env project application reason rollback timeout bundle format all group exclude gitops',
   wait: 'env project cluster timeout grace format server trust flux argo-cd ready',
   install: 'local remove project cluster kubeconfig context timeout',
   demo: 'keep projects no-open',
@@ -298,9 +299,9 @@ const ALWAYS: Readonly<Record<string, string>> = {
   waive: 'object reason ticket expires env key project out',
   waivers: 'env project approvals format',
   approve:
-    'application revision delete role comment expires previous env key project state out exclude explain-files crds',
+    'all format application revision delete role comment expires previous env key project state out exclude explain-files crds',
   reject:
-    'application revision delete role reason previous env key project state out exclude explain-files crds',
+    'all application revision delete role reason previous env key project state out exclude explain-files crds',
   'approvals import': 'run token commit role expires env key project into',
   revoke: 'reason env key project out',
   'break-glass': 'incident user for reason env key project out',
@@ -353,6 +354,8 @@ const OF_RENDERING =
     ' ',
   );
 /** The flags for the Project's server. `refuseServerFlags` refuses them in a run that does not ask it. */
+const SIGNING = 'approve reject waive revoke break-glass lock unlock rollback reinstate'.split(' ');
+const READING = ['waivers', 'records waivers', 'reviews', 'verify lock'];
 const OF_SERVER = Object.keys(SERVER_FLAGS);
 const ASKING = [
   'audit',
@@ -371,8 +374,9 @@ describe('every flag', () => {
       flag.needs !== undefined ||
       flag.excludes !== undefined ||
       OF_LANGUAGE.includes(name) ||
-      (ASKING.includes(command) && OF_SERVER.includes(name)) ||
-      (['check', 'render', 'approve', 'reject'].includes(command) && OF_RENDERING.includes(name)) ||
+      ([...ASKING, ...SIGNING, ...READING, 'deploy'].includes(command) && OF_SERVER.includes(name)) ||
+      (SIGNING.includes(command) && name === 'yes') ||
+      (['check', 'render', 'approve', 'reject', 'deploy'].includes(command) && OF_RENDERING.includes(name)) ||
       (ALWAYS[command] ?? '').split(' ').includes(name) ||
       CASES.some(([ofCommand, ofFlag]) => ofCommand === command && ofFlag === name) ||
       (LOADING.some(([ofCommand]) => ofCommand === command) &&

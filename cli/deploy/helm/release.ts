@@ -5,6 +5,7 @@ import { parseJson } from '../../../base/json/parse.ts';
 import { EngineError } from '../../../engine/index.ts';
 import { ClusterError } from '../../../kube/error.ts';
 import { UsageError } from '../../exit.ts';
+import { durationOf } from '../../wait/flags.ts';
 import { refuseUnappliable, type Writes } from '../apply.ts';
 import { ApplyError, type InCluster } from '../deployment.ts';
 import { isInstalled, type ProgramResult, runProgram } from '../program.ts';
@@ -87,6 +88,8 @@ export async function openRelease(name: string, namespace: string, run: InCluste
   ];
   const helm: Release['helm'] = (words, env) =>
     runProgram(['helm', ...words, ...where], { env: { ...own, ...env }, stopped });
+  // Helm waits this long for each hook.
+  const patience = `--timeout=${Math.max(durationOf(args, 'timeout', '15m') / 1000, 300)}s`;
   const version = isInstalled('helm', own) ? (await helm(['version', '--short'])).out : '';
   const [major = 0, minor = 0] = /v(\d+)\.(\d+)/.exec(version)?.slice(1).map(Number) ?? [];
   if (major < 3 || (major === 3 && minor < 13))
@@ -98,7 +101,11 @@ export async function openRelease(name: string, namespace: string, run: InCluste
     ...{ name, namespace, helm },
     isHelm4: major > 3,
     async change(words) {
-      const result = await runProgram(['helm', ...words, ...where], { env: own, stopped, out: run.say });
+      const result = await runProgram(['helm', ...words, ...where, patience], {
+        env: own,
+        stopped,
+        out: run.say,
+      });
       if (result.isSuccess) return io.err(result.err);
       const [first = '', ...rest] = errorLines(result);
       throw new ApplyError('helm', first, [...rest, 'next: remove the cause, and run this command again']);
@@ -151,6 +158,7 @@ export async function refuseUnreleasable(
   const denials = await refuseUnappliable(
     { objects: new Map([...objects, [id, Buffer.from(JSON.stringify(secret))]]), deletes },
     run,
+    true,
   );
   const denial = denials.find((one) => one.id === id);
   if (denial !== undefined)

@@ -2,11 +2,12 @@
 // Has the user's Helm render a chart for a revision of the release, with the cluster's capabilities and `lookup`. Helm gets its history
 // from a file instead of the cluster, so it can also render a revision that exists or was interrupted, and needs no definition to be installed.
 import { posix } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Source } from '../../../engine/manifest/index.ts';
 import type { ChartSource } from '../../../engine/render/index.ts';
 import type { Deployment } from '../deployment.ts';
 import { contentOf, type Release } from './release.ts';
+
+export const DRY_RUN = ['--dry-run=server', '--output=json'] as const;
 
 const VALUE_FLAGS = { set: '--set', string: '--set-string', file: '--set-file' } as const;
 
@@ -16,8 +17,8 @@ export interface HelmChart {
   readonly upgrade: readonly string[];
   /** Makes a stream of Helm a source, with the definitions of `crds/` before it. */
   sourceOf(stream: string): Source;
-  /** Renders twice, as the revision after `earlier`, which is 0 for an installation. Random values and times differ between the two. */
-  render(earlier: number): Promise<readonly [Source, Source]>;
+  /** Renders the revision after `earlier`, which is 0 for an installation. */
+  render(earlier: number): Promise<Source>;
 }
 
 /** Rejects with {EngineError} RENDER_FAILED */
@@ -51,17 +52,8 @@ export async function openChart(
   return {
     upgrade,
     sourceOf,
-    async render(earlier) {
-      const env = after(earlier);
-      const once = async (): Promise<Source> =>
-        sourceOf(
-          contentOf(await release.helm([...upgrade, '--dry-run=server', '--output=json'], env)).stream,
-        );
-      const first = await once();
-      // A template that prints the time must see another second.
-      await sleep(1000 - (Date.now() % 1000));
-      return [first, await once()];
-    },
+    render: async (earlier) =>
+      sourceOf(contentOf(await release.helm([...upgrade, ...DRY_RUN], after(earlier))).stream),
   };
 }
 

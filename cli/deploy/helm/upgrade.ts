@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // Installs or upgrades a chart. The request is made for the revision that Helm will create. If the release's last revision already has this
 // chart with these values, the request is made for that revision, so that a repeated `deploy` is the same change.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isSecretId } from '../../../engine/delivery/drift/inspection.ts';
 import { isDefinitionId } from '../../../engine/delivery/ids.ts';
 import type { Source } from '../../../engine/manifest/index.ts';
 import type { ChartSource, RenderedStream } from '../../../engine/render/index.ts';
 import { type SettledRendering, settleRendering } from '../../../engine/render/stable.ts';
 import { UsageError } from '../../exit.ts';
-import { tryWrites, type Writes, write } from '../apply.ts';
+import { type Writes, write } from '../apply.ts';
 import { type Apply, ApplyError, type Change, type InCluster } from '../deployment.ts';
 import { progressOf } from '../follow.ts';
 import { isHookObject, only } from '../objects.ts';
@@ -29,7 +31,7 @@ import {
   type Revision,
   refuseUnreleasable,
 } from './release.ts';
-import { type HelmChart, openChart } from './render.ts';
+import { DRY_RUN, type HelmChart, openChart } from './render.ts';
 
 /** A chart that Helm has rendered for the release. */
 export interface RenderedChart extends RenderedStream {
@@ -46,6 +48,8 @@ interface Upgrade extends Reading {
 /** What the release needs. With neither `done` nor `redone`, Helm adds a revision. */
 interface ReleaseState extends SettledRendering {
   readonly history: readonly Revision[];
+  /** The revision after which the objects were rendered. */
+  readonly earlier: number;
   /** The deployed revision that has these objects already. */
   readonly done?: Revision;
   /** The unfinished revision whose place the new one takes. */
@@ -81,22 +85,34 @@ export async function renderForRelease(source: ChartSource, run: InCluster): Pro
 async function stateOf(history: readonly Revision[], upgrade: Upgrade): Promise<ReleaseState> {
   const { run, release, chart } = upgrade;
   const last = history.at(-1);
-  if (last === undefined || last.status === 'uninstalled')
-    return { history, ...settled(await chart.render(0), upgrade) };
-  const renderings = await chart.render(revisionBefore(last, history));
-  const again = settled(renderings, upgrade);
+  const after = async (earlier: number) => ({
+    history,
+    earlier,
+    ...settled(await renderTwice(earlier, upgrade), upgrade),
+  });
+  if (last === undefined || last.status === 'uninstalled') return after(0);
+  const earlier = revisionBefore(last, history);
+  const renderings = await renderTwice(earlier, upgrade);
+  const again = { history, earlier, ...settled(renderings, upgrade) };
   const stored = chart.sourceOf((await release.stored(last.number)).stream);
   const isSame = differencesFrom(normalFormsOf(again.source, upgrade), stored, upgrade).length === 0;
-  if (isSame && isUnfinished(last)) return { history, ...again, redone: last };
+  if (isSame && isUnfinished(last)) return { ...again, redone: last };
   if (isSame && last.status === 'deployed' && hasSameSecrets(stored, renderings, upgrade))
-    return { history, ...again, done: last };
-  if (!isPending(last)) return { history, ...settled(await chart.render(last.number), upgrade) };
+    return { ...again, done: last };
+  if (!isPending(last)) return after(last.number);
   if (run.io.now().getTime() - Date.parse(last.updated) < PENDING_MS)
     throw new UsageError(
       `revision ${last.number} of the release is ${last.status} with other objects, so another Helm may still be running`,
       'repeat the command that was interrupted, or run this one again in five minutes',
     );
-  return { history, ...again, redone: last };
+  return { ...again, redone: last };
+}
+
+/** Random values differ between the two renderings. So does the time, because the second one waits for the next second. */
+async function renderTwice(earlier: number, { chart, run }: Upgrade): Promise<readonly [Source, Source]> {
+  const first = await chart.render(earlier);
+  await sleep(1000 - run.io.now().getMilliseconds());
+  return [first, await chart.render(earlier)];
 }
 
 /** The revision that came before the one for which these objects were rendered. A rollback copies the objects of an earlier revision. */
@@ -147,7 +163,7 @@ async function prepare({ objects, deletes }: Writes, state: ReleaseState, upgrad
   );
   // Helm's own dry run finds objects that belong to another release.
   if (state.done === undefined && state.redone === undefined) {
-    const result = await release.helm([...chart.upgrade, '--dry-run=server', '--output=json']);
+    const result = await release.helm([...chart.upgrade, ...DRY_RUN]);
     if (![...objects.keys()].some(isDefinitionId) || !MISSING_KIND.test(result.err)) contentOf(result);
   }
   return async (change) => {
@@ -156,11 +172,14 @@ async function prepare({ objects, deletes }: Writes, state: ReleaseState, upgrad
       JSON.stringify(history) === JSON.stringify(state.history) ? state : await stateOf(history, upgrade);
     // These steps touch the cluster before Helm's own dry run can work, so the chart is first compared as it renders now.
     if (now.done !== undefined || now.redone !== undefined || definitions.size > 0)
-      refuseDifferences(change, now.source, upgrade);
+      refuseDifferences(change, await chart.render(now.earlier), upgrade);
     if (now.redone !== undefined) await release.drop(now.redone);
     await write({ objects: definitions, deletes: [] }, run);
     if (now.done !== undefined) await repair(now.done, change, upgrade);
-    else await runUpgrade(change, { objects, deletes: [] }, lacksNamespace, upgrade);
+    else await runUpgrade(change, lacksNamespace, upgrade);
+    // Helm 3 sends no request for an unchanged Secret, and the server knows a Secret only from a request.
+    const secrets = only(objects, (id, json) => isSecretId(id) && !isHookObject(json));
+    for (const id of secrets.keys()) await run.cluster.touch(id);
     await write({ objects: new Map(), deletes: change.deletes }, run);
   };
 }
@@ -174,20 +193,12 @@ function refuseDifferences(change: Change, source: Source, upgrade: Upgrade): vo
   ]);
 }
 
-async function runUpgrade(
-  change: Change,
-  { objects }: Writes,
-  lacksNamespace: boolean,
-  upgrade: Upgrade,
-): Promise<void> {
-  const { run, release, chart } = upgrade;
-  const result = await release.helm([...chart.upgrade, '--dry-run=server', '--output=json']);
+async function runUpgrade(change: Change, lacksNamespace: boolean, upgrade: Upgrade): Promise<void> {
+  const { release, chart } = upgrade;
+  const result = await release.helm([...chart.upgrade, ...DRY_RUN]);
   if (!result.isSuccess) throw new ApplyError('helm', 'the dry run of Helm failed', errorLines(result));
   const content = contentOf(result);
   refuseDifferences(change, chart.sourceOf(content.stream), upgrade);
-  // Helm stops at the first refused object, with the others applied.
-  if (!lacksNamespace)
-    await tryWrites({ objects: only(objects, (_id, json) => !isHookObject(json)), deletes: [] }, run);
   await release.change([
     ...chart.upgrade,
     ...conflictFlags(release, content),
