@@ -348,7 +348,7 @@ export const ADMISSION_HELP = {
   },
   'delivery.candidates': {
     cause: 'The environment requires a record, and none lists this object.',
-    fix: 'Run `countersign deploy PATH`, or without a server approve, check and publish the change: docs/start/protected-environment.md. `countersign approvers --env NAME` lists the approvers.',
+    fix: 'Run `countersign deploy PATH`, or without a server approve, check and publish the change: docs/reference/delivery.md#without-a-server. `countersign approvers --env NAME` lists the approvers.',
   },
   'delivery.record': {
     cause: "The object's record fails verification, or its set is not in force and may not start.",
@@ -376,7 +376,7 @@ export const ADMISSION_HELP = {
   },
   'delivery.sync': {
     cause: 'Argo CD is syncing a revision without a record in force.',
-    fix: 'Approve and check the revision, then sync again: docs/guides/delivery-tools.md.',
+    fix: 'Approve and check the revision, then sync again: docs/guides/delivery.md#deploy-with-argo-cd.',
   },
   'delivery.drift': {
     cause: 'An audit found an object of a protected environment that is changed, missing or unapproved.',
@@ -384,6 +384,6 @@ export const ADMISSION_HELP = {
   },
   'delivery.promotion': {
     cause: 'The promoted Rollout differs from the approved one.',
-    fix: 'Have its revision approved, then promote again: docs/guides/delivery-tools.md.',
+    fix: 'Have its revision approved, then promote again: docs/reference/delivery.md#a-promotion-of-argo-rollouts.',
   },
 } as const satisfies Record<string, ErrorHelp>;

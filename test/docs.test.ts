@@ -38,15 +38,20 @@ const NOT_RUN: Readonly<Record<string, string>> = {
   'docs/reference/attestations.md: cosign verify-blob': 'needs cosign; test/cosign runs the same',
   'docs/guides/policy-bundles.md: countersign':
     'needs a registry; test/docs/bundles.test.ts runs it against one',
-  'docs/guides/delivery.md: countersign check deploy --env production --application web --server':
-    'needs a server with a set in force; test/cluster/parts/signed-deletes.ts runs the same against one',
+  'docs/start/protected-environment.md: countersign': 'needs a cluster; test/cluster runs the four commands',
+  'docs/guides/delivery.md: countersign deploy': 'needs a cluster; test/cluster/deploy runs such commands',
+  'docs/guides/waivers.md: countersign waive ':
+    'needs a server; test/cli/people/ids.test.ts runs it with one',
+  'docs/guides/waivers.md: countersign break-glass':
+    'needs a cluster; test/cluster/emergency runs the same steps with files',
   'docs/guides/images.md: ': 'needs a registry; test/docs/images.test.ts runs it against one',
-  'docs/guides/approvals.md: countersign approvals import':
+  'docs/reference/delivery.md: countersign approvals import':
     'needs a forge; test/docs/imports.test.ts runs it against one',
-  'docs/guides/approvals.md: countersign approve deploy --env production --login':
-    'needs an identity provider; test/cli/people/login.test.ts runs the same against one',
+  'docs/guides/approvals.md: countersign':
+    'needs a server, a forge or an identity provider; test/cli/people and test/cli/protect run the same with these',
   'docs/operate/ledger.md: countersign records publish --to timestamp':
     'needs a timestamp authority; test/cli/timestamps.test.ts runs it against one',
+  'docs/operate/install.md: ': 'needs a cluster; test/cluster/parts/install.ts installs into one',
   'docs/contribute/testing.md: npm test': 'runs these tests',
   'docs/start/install.md: npm ci && npm install --global .': 'installs into the clone and for this user',
   'docs/start/install.md: npm ci && npm pack':

@@ -30,7 +30,7 @@ function examineProtected(
   const lacks = [
     (project.recordSources ?? []).length === 0 && {
       what: 'the Project has no recordSources',
-      hint: 'name a registry, a folder or a ledger under recordSources (docs/guides/delivery.md#record-sources)',
+      hint: 'name a registry, a folder or a ledger under recordSources (docs/reference/delivery.md#record-sources)',
     },
     signersFor(trust, { use: 'record', environment: name }).length === 0 && {
       what: 'no key is trusted to sign its records',
@@ -59,7 +59,7 @@ function examineProtected(
         subject,
         result,
         message,
-        hint: 'remove that line once your pipeline publishes each change (docs/start/protected-environment.md)',
+        hint: 'remove that line once everything that runs is approved (docs/guides/delivery.md#switch-it-on-where-things-already-run)',
       },
     ];
   }

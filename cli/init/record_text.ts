@@ -24,7 +24,7 @@ export function trustLines(names: readonly string[], { publicKeyPem, log }: NewS
   return [
     '# The webhook needs a source of records, and must trust their key and ledger. To try that on this machine, remove "# " from the',
     `# lines below, and run: countersign check PATH… --env ${names[0]} --record record.json --key ${STATE}/key.pem`,
-    '# For a cluster, name a registry (oci: HOST/PATH), and the key and ledger of your pipeline: docs/start/protected-environment.md',
+    '# For a cluster, run countersign protect and countersign install: docs/start/protected-environment.md',
     '# recordSources:',
     `#   - ledger: ${STATE}`,
     '# trust:',

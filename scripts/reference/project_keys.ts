@@ -13,6 +13,8 @@ interface Schema {
   readonly required?: readonly string[];
   readonly items?: Schema;
   readonly oneOf?: readonly Schema[];
+  /** The single form of a value that may also be a list. */
+  readonly else?: Schema;
   readonly type?: string;
   readonly const?: string;
   readonly enum?: readonly string[];
@@ -71,7 +73,7 @@ function allowedValues(schema: Schema): string {
 
 /** The schema of the value itself, or of each entry if the value is a list. */
 function valueSchema(schema: Schema): Schema {
-  const whole = resolved(schema);
+  const whole = resolved(schema.else ?? schema);
   return whole.items === undefined ? whole : resolved(whole.items);
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The example of docs/guides/approvals.md that needs a forge, with its own rule, against a forge in this process.
+// The example of docs/reference/delivery.md that needs a forge, with its own rule, against a forge in this process.
 import { rmSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { HEAD, putMergeRequest, startForge, TOKEN } from '../attest/forge/forge.ts';
@@ -7,9 +7,9 @@ import { shopOf } from '../cli/people/shop.ts';
 import { countersign } from '../cli/world.ts';
 import { readManual } from './manual.ts';
 
-it('the import in docs/guides/approvals.md works as shown', async () => {
+it('the import in docs/reference/delivery.md works as shown', async () => {
   const forge = await startForge();
-  const page = readManual('guides/approvals.md#approvals-from-gitlab-and-github');
+  const page = readManual('reference/delivery.md#approvals-from-gitlab-and-github');
   const rule = /- (\{role: peer.*\})$/m.exec(page)?.[1] ?? '';
   const declared = /^forges:\n {2}- (.*)$/m
     .exec(page)?.[1]

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs the commands of docs/guides/delivery.md, and asks the API server what they have approved.
+// Runs the commands of docs/reference/delivery.md, and asks the API server what they have approved.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { claimedRecord } from '../../../engine/delivery/bundle/index.ts';

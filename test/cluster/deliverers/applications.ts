@@ -44,7 +44,7 @@ subjects:
 
 /** The Application of the page, with the suite's repository. */
 const documented = ({ repository }: Stage): string =>
-  snippetOf('guides/delivery-tools.md#deliver-with-argo-cd', 'application').replace(
+  snippetOf('guides/delivery.md#deploy-with-argo-cd', 'application').replace(
     /(?<=repoURL: ).*/,
     repository.url,
   );

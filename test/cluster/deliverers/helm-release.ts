@@ -21,7 +21,7 @@ export async function helmRelease(stage: Stage): Promise<void> {
   let previous = '';
   await stage.check('a HelmRelease installs the approved chart, with its hook', async () => {
     repository.write({
-      'deploy/flux/release.yaml': snippetOf('guides/delivery-tools.md#deliver-with-flux', 'release'),
+      'deploy/flux/release.yaml': snippetOf('guides/delivery.md#deploy-with-flux', 'release'),
     });
     const folder = join(repository.work, 'deploy/flux');
     previous = (await stage.release('web', [folder, '--from', join(folder, 'release.yaml')])).bundle;

@@ -53,7 +53,8 @@ export async function onStage(
   });
   try {
     await createNamespace(cluster.access, 'shop');
-    const { environments, deliverers } = parse(snippetOf(page, 'project'));
+    const { environments } = parse(snippetOf('reference/delivery.md', 'environment'));
+    const { deliverers } = parse(snippetOf(page, 'deliverers'));
     const derived = [{ user: OPERATOR, kinds: ['ConfigMap', 'apps/Deployment'] }];
     const options = {
       project: { deliverers, derived, ledger: { directory: join(directory, 'pipeline') } },

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// "An emergency at night" of docs/guides/waivers.md, then the rollback and the revocation of docs/guides/approvals.md.
+// "An emergency without a server" of docs/reference/delivery.md, then the rollback and the revocation of the same page.
 import { join } from 'node:path';
 import { field, must } from '../api.ts';
 import { expectParts, expectSame } from '../checks/tally.ts';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// docs/guides/delivery.md on a real cluster: adopting what runs, and approving what Helm installs and uninstalls.
+// "Change bundles" of docs/reference/delivery.md on a real cluster: adopting what runs, and approving what Helm installs and uninstalls.
 import { join } from 'node:path';
 import { adoption, chart, listOf } from '../adopt/checks.ts';
 import { RUNNING, WIDGETS, writeChart } from '../adopt/objects.ts';
@@ -24,7 +24,7 @@ export async function run({ programs, directory, tally }: PartSetting): Promise<
   const cwd = scene.office.folder;
   writeChart(join(cwd, 'chart'));
   const terminal = openTerminal({ programs, directory }, { cwd, env: { KUBECONFIG: access.kubeconfig } });
-  const stage = { access, scene, terminal, script: scriptOf('guides/delivery.md#change-bundles') };
+  const stage = { access, scene, terminal, script: scriptOf('reference/delivery.md#change-bundles') };
   await adoption(stage, tally);
   await chart(stage, tally);
   await scene.stop();

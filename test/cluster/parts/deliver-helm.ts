@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The real Helm installs, upgrades, rolls back and uninstalls in a protected environment, as docs/guides/delivery-tools.md says.
+// The real Helm installs, upgrades, rolls back and uninstalls in a protected environment, as docs/reference/delivery.md says.
 import { join } from 'node:path';
 import { list } from '../api.ts';
 import { readAuditLog } from '../audit-log.ts';
@@ -143,7 +143,7 @@ async function withHelm3(stage: Stage): Promise<void> {
 }
 
 export function run(setting: PartSetting): Promise<void> {
-  return onStage(setting, 'guides/delivery-tools.md#deliver-with-helm', async (stage) => {
+  return onStage(setting, 'reference/delivery.md#helm-without-deploy', async (stage) => {
     for (const act of [install, upgrade, uninstall, withHelm3, ordinaryCharts]) await act(stage);
   });
 }

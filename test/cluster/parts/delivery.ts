@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The way of a change as docs/start/protected-environment.md writes it, and what each value of `require` does.
+// The way of a change as docs/reference/delivery.md writes it, and what each value of `require` does.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -14,7 +14,7 @@ import { LAUNCHER } from '../serve.ts';
 import { startWholeCluster } from '../whole.ts';
 import { createNamespace, waitUntilReady } from '../workloads.ts';
 
-const PAGE = 'start/protected-environment.md';
+const PAGE = 'reference/delivery.md#without-a-server';
 const APPROVALS = [{ role: 'security', count: 2, from: ['security'] }];
 const other = (name: string, more: object): object => ({
   ...{ name, tier: 'production', namespaces: [name], packs: [baseline()], approvals: APPROVALS },

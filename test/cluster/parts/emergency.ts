@@ -60,8 +60,8 @@ async function setUp(setting: PartSetting, access: Stage['access'], login: objec
   const { directory, tally } = setting;
   const pages = {
     bootstrap: scriptOf('operate/bootstrap.md'),
-    night: scriptOf('guides/waivers.md#break-glass'),
-    statements: scriptOf('guides/approvals.md#signed-statements'),
+    night: scriptOf('reference/delivery.md#an-emergency-without-a-server'),
+    statements: scriptOf('reference/delivery.md#signed-statements'),
   };
   const terminal = openTerminal(setting, {
     cwd: join(directory, 'project'),

@@ -22,7 +22,7 @@ export interface Scene {
   readonly ledger: string;
   /** Publishes a bundle or a statement to the registry, and returns its tag. */
   publish(path: string): Promise<string>;
-  /** Runs a block of docs/guides/delivery.md in the Project's folder, and returns its output. */
+  /** Runs a block of docs/reference/delivery.md in the Project's folder, and returns its output. */
   documented(block: 'change' | 'statement' | 'project'): Promise<string>;
   /** Publishes the Project's file as it is now, signed by a stranger. */
   publishAsStranger(): Promise<unknown>;
@@ -60,7 +60,10 @@ function documentedIn(cwd: string, { host }: Registry): Scene['documented'] {
   const env = { PATH: [join(cwd, 'bin'), process.env['PATH']].join(delimiter) };
   return async (block) =>
     (
-      await scriptOf('guides/delivery.md#publish-changes-statements-and-the-project').run(block, { cwd, env })
+      await scriptOf('reference/delivery.md#publish-changes-statements-and-the-project').run(block, {
+        cwd,
+        env,
+      })
     ).join('');
 }
 

@@ -52,7 +52,7 @@ export async function openStage(access: Access, setting: PartSetting): Promise<S
     project: {
       deliverers: [{ name: 'flux', tools: ['flux'] }],
       derived: field(
-        parse(snippetOf('guides/delivery-tools.md#syncs-and-promotions-of-argo', 'rollouts-derived')),
+        parse(snippetOf('reference/delivery.md#syncs-and-promotions-of-argo', 'rollouts-derived')),
         'derived',
       ),
       ui: { jobs: [{ issuer: 'ci', subjects: ['shop'], environments: ['production'] }] },
@@ -68,7 +68,7 @@ export async function openStage(access: Access, setting: PartSetting): Promise<S
   const { office, settings, serve } = scene;
   for (const name of ['ca.pem', 'trust.json']) cpSync(join(settings.state, name), join(office.folder, name));
   const env = { KUBECONFIG: access.kubeconfig, COUNTERSIGN_URL: serve.url };
-  const script = scriptOf('guides/delivery.md#wait-for-a-change');
+  const script = scriptOf('reference/delivery.md#wait-for-a-change');
   return {
     ...{ ...setting, access, scene, issuerKey, unused: script.unused },
     ledger: ['--state', settings.state],

@@ -144,7 +144,7 @@ function parseAppliedRequest(body: Buffer, environment: string): AppliedQuery {
     'REQUEST_SHAPE',
     'the body must be an AppliedRequest with listing, record and time',
     {
-      hint: 'docs/guides/delivery.md#the-webhooks-statements describes the request',
+      hint: 'docs/reference/delivery.md#the-webhooks-statements describes the request',
     },
   );
 }
