@@ -43,7 +43,7 @@ async function takeDemo(page: Page): Promise<void> {
     await page.getByRole('link', { name: 'Approvals (1)' }).click();
     await page.getByRole('table', { name: 'Waits for you' }).getByRole('link').first().click();
     await page.waitForURL(/changes/);
-    await page.setViewportSize({ width: 1100, height: 950 });
+    await page.setViewportSize({ width: 1100, height: 935 });
     await take(page, 'approval');
   } finally {
     await demo.stop();
@@ -58,7 +58,7 @@ try {
   const report = await open(browser, 780);
   await report.goto(`file://${writeReport()}`);
   await take(report, 'report');
-  await takeDemo(await open(browser, 950));
+  await takeDemo(await open(browser, 915));
 } finally {
   await browser.close();
 }

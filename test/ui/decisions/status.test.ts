@@ -115,7 +115,7 @@ describe('a decision that lacks only approvals', () => {
     });
     const words = wordsOf(await world.get(`/ui/decisions/${id}`, visitorWith({ person: 'carol' })));
     expect(words).toContain('It needs 1 approval as security. You can approve it.');
-    expect(words).toContain('Review and approve');
+    expect(words).toContain('Your signature You can approve as security');
 
     await approve('carol', set.digest.sha256);
     await world.add(change('another set'));

@@ -24,10 +24,10 @@ import { driftAddress } from '../summary/drift.ts';
 import { lastDays } from '../summary/options.ts';
 import { countCell, decisionsAddress, type LinkOptions, MARKS } from './cells.ts';
 
-export const driftPart = (one: EnvironmentState) =>
+const driftPart = (one: EnvironmentState) =>
   one.drift && mark(DRIFT_MARKS[one.drift.state], html`<a href="${driftAddress(one)}">${one.drift.text}</a>`);
 
-export const deniedAddress = (environment: string, { now }: LinkOptions): string =>
+const deniedAddress = (environment: string, { now }: LinkOptions): string =>
   decisionsAddress({ environment, now }, { verdict: 'deny', ...lastDays(now, 7) });
 
 export function environmentsTable(environments: readonly EnvironmentState[], links: LinkOptions): Table {
