@@ -20,7 +20,7 @@ import { differenceText, objectName } from '../sets/change_text.ts';
 import { shown } from '../signing.ts';
 import type { NamedChange } from './find.ts';
 
-export interface FetchedChange extends VerifiedContent {
+interface FetchedChange extends VerifiedContent {
   readonly outline: ApprovedOutline | undefined;
   /** The findings with their messages, which no record has. */
   readonly messages: readonly Finding[];

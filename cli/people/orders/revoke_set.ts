@@ -18,13 +18,17 @@ export async function revokeSet(set: NamedSet, context: SigningContext): Promise
       draftOptions(context),
     ),
     context,
-    context.isById && { question: `revoke change ${shortId(set.digest)} for ever` },
+    context.isById && { question: `revoke change ${shortId(set.digest)} and its approvals` },
   );
   io.out(
     `${storedLabel(stored)}: ${oneLine(stored.signed.person)} revokes this set in ${shown(environment.name)}, with its records and approvals\n${namedSetLine(set)}`,
   );
   io.err('note: objects that already run are not removed; apply another approved change, or roll back\n');
-  if (stored.isSent)
+  if (stored.change?.state === 'waiting')
+    io.out(
+      `next: it can be approved again; to forbid that, run countersign reject ${shortId(set.digest)} --reason TEXT\n`,
+    );
+  else if (stored.isSent)
     io.out('next: if it runs, a deployer runs countersign deploy --rollback, or deploys another change\n');
   hintToPublish(stored, context);
   return 0;
