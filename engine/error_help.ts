@@ -241,7 +241,7 @@ export const FINDING_HELP = {
   },
   'approval.rejected': {
     cause: 'An approver has rejected exactly these objects.',
-    fix: 'Change the objects, or ask that person to run `countersign revoke ID --reason TEXT`, or without a server `countersign revoke REJECTION --reason TEXT --env NAME --key FILE`. Approvals, waivers and break-glass do not lift a rejection.',
+    fix: 'Change the objects, or ask that person to run `countersign revoke ID --reason TEXT`. Without a server, they name the rejection file, `--env` and `--key`. Approvals, waivers and break-glass do not lift a rejection.',
   },
   'approval.requester': {
     cause: 'The requester is unverified, and so could also be the approver.',

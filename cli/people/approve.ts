@@ -8,14 +8,13 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { hasServer } from '../server/find.ts';
-import { optionalProject, type SigningContext, signingContext } from './context.ts';
+import { namesSigner, optionalProject, type SigningContext, signingContext } from './context.ts';
 import { idArgument, namedById } from './ids/find.ts';
 import { reportChange } from './ids/progress.ts';
 import { approveChange } from './ids/verdict.ts';
 import { listWaiting } from './ids/waiting.ts';
 import type { ShownSet } from './sets/set.ts';
 import { refuseBesideId, refuseFlags, roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
-import { namesSigner } from './signer.ts';
 import {
   draftOptions,
   parseEndTime,

@@ -15,7 +15,6 @@ import { readStatements } from '../server/changes.ts';
 import { hasServer, protectedEnvironment } from '../server/find.ts';
 import type { Server } from '../server/server.ts';
 import { sshKeyIn } from '../sign/ssh.ts';
-import { namesSigner } from './signer.ts';
 
 /** A command with its Project, before an environment is chosen. */
 export interface ProjectContext {
@@ -77,6 +76,8 @@ export function withEnvironment(context: ProjectContext): SigningContext {
 /** @throws {UsageError} if there is no Project, or if no environment is named */
 export const signingContext = (args: Args, io: Io): SigningContext =>
   withEnvironment(projectContext(args, io));
+
+export const namesSigner = (args: Args): boolean => args.has('key') || args.has('login');
 
 /** Makes the server the place of statements, unless a flag names the signer: such a command writes to the Project's folder if it has one. */
 export const preferringServer = (context: SigningContext): SigningContext => ({

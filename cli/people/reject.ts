@@ -7,12 +7,11 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
-import { optionalProject, signingContext } from './context.ts';
+import { namesSigner, optionalProject, signingContext } from './context.ts';
 import { changeById, idArgument } from './ids/find.ts';
 import { rejectChange } from './ids/verdict.ts';
 import { hintToPublish } from './orders/effect.ts';
 import { refuseBesideId, refuseFlags, roleFor, SET_FLAGS, showSet, singleFile } from './sets/shown.ts';
-import { namesSigner } from './signer.ts';
 import { draftOptions, shown, signAndStore, storedLabel } from './signing.ts';
 
 export const reject: Command = {

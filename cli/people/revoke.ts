@@ -14,6 +14,7 @@ import { readChange } from '../server/changes.ts';
 import { hasServer } from '../server/find.ts';
 import {
   asksFirst,
+  namesSigner,
   preferringServer,
   projectContext,
   type SigningContext,
@@ -26,7 +27,6 @@ import { progressText } from './ids/progress.ts';
 import { hintToPublish } from './orders/effect.ts';
 import { namesSet, setNamed } from './orders/named.ts';
 import { revokeSet } from './orders/revoke_set.ts';
-import { namesSigner } from './signer.ts';
 import {
   draftOptions,
   readVerifiedStatement,

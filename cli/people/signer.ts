@@ -7,7 +7,6 @@ import { type Person, personOfKey } from '../../engine/config/people.ts';
 import { personOfSshKey } from '../../engine/config/ssh.ts';
 import { textField } from '../../engine/manifest/index.ts';
 import { personOfToken, trustOf } from '../../project/people/standing.ts';
-import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import { keyRequest } from '../flags/signing.ts';
 import { requiredFlag } from '../flags/values.ts';
@@ -23,8 +22,6 @@ export interface StatementSigner {
   /** Returns the text of the signed file. */
   sign(statement: Uint8Array): Promise<string>;
 }
-
-export const namesSigner = (args: Args): boolean => args.has('key') || args.has('login');
 
 /** @throws {UsageError} if the user has no means of signing @throws {AttestError} KEY_* | KMS_* */
 export async function openStatementSigner(context: SigningContext): Promise<StatementSigner> {

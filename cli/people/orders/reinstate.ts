@@ -17,12 +17,12 @@ import type { Io } from '../../io.ts';
 import {
   asksFirst,
   gatherStatements,
+  namesSigner,
   projectContext,
   type SigningContext,
   withEnvironment,
 } from '../context.ts';
 import { idArgument, namedById } from '../ids/find.ts';
-import { namesSigner } from '../signer.ts';
 import { STATEMENT_FLAGS, shown, signAndStore, storedArguments, storedLabel } from '../signing.ts';
 import { hintToPublish, refuseUnprotected } from './effect.ts';
 import { namedSetLine, setSubject } from './named.ts';

@@ -5,7 +5,7 @@ import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { plural } from '../../../base/text.ts';
 import { splitObjectId } from '../../../engine/delivery/ids.ts';
 import { countStates, inReviewOrder, STATES, type StatedObject } from '../../../reports/html/report/kinds.ts';
-import { changedLines, yamlLinesOf } from '../../../reports/html/yaml/index.ts';
+import { amountOf, changedLines, yamlLinesOf } from '../../../reports/html/yaml/index.ts';
 
 /** The objects of a set as JSON, by their ids. */
 interface SetObjects {
@@ -42,8 +42,10 @@ export function differenceText(
   const linesOf = (json: Uint8Array | undefined) =>
     json === undefined
       ? []
-      : yamlLinesOf(parseJsonBytes(json)).map((line) =>
-          hidesCredentials ? line : { ...line, text: line.exact },
+      : yamlLinesOf(parseJsonBytes(json), { noteOf: amountOf }).map((line) =>
+          hidesCredentials || line.text.startsWith(`${line.exact}  # `)
+            ? line
+            : { ...line, text: line.exact },
         );
   let cut = 0;
   const parts = stated.flatMap(({ id, state }): readonly string[] => {
