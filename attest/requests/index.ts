@@ -11,7 +11,6 @@ export {
   REQUEST_NAMESPACE,
   readRequestSignature,
   requestMessage,
-  type SignedRequest,
   signatureHeader,
   WRITE_VALID_MS,
 } from './signature.ts';

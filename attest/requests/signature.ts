@@ -20,7 +20,7 @@ interface SignatureFields {
 }
 
 /** Everything that a signature covers. */
-export interface SignedRequest extends SignatureFields {
+interface SignedRequest extends SignatureFields {
   /** The server's record key (SPKI DER). */
   readonly serverKey: Uint8Array;
   readonly method: string;

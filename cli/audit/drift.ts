@@ -14,6 +14,7 @@ import type { LoadedProject } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
 import type { Args } from '../args.ts';
 import { hostOf, type Io } from '../io.ts';
+import { askedProject } from '../server/asked.ts';
 import { type DriftComparer, openDriftComparer } from './compared.ts';
 import { statedDriftOf } from './stated.ts';
 
@@ -80,7 +81,8 @@ export async function openDriftAudit(
       hostOf(io).note(
         `no drift${asOf === undefined ? '' : ` as of ${asOf}`}, according to the statements of the webhook`,
       );
-    if (why !== undefined) hostOf(io).warn(uncheckedText(why, compared));
+    const how = askedProject(args, found) === undefined ? HOW : 'countersign doctor checks the server';
+    if (why !== undefined) hostOf(io).warn(`${uncheckedText(why, compared)}; ${how}`);
     const decision = findings.length === 0 ? undefined : decisionOf(findings, environment.name, io.now());
     const isNamed = driftFlagOf(args) !== undefined || serverFor(found.project, environment) !== undefined;
     return { decision, isWhole: why === undefined, isExpected: isNamed || isUnused !== true };
@@ -94,8 +96,8 @@ export const driftFlagOf = (args: Args): string | undefined =>
 
 const uncheckedText = (why: string, compared: number): string =>
   compared === 0
-    ? `drift was not checked: ${why}; ${HOW}`
-    : `drift was checked only in part: ${why}. Audit has compared ${plural(compared, 'object')} with their change bundles, which shows no missing or unapproved object; ${HOW}`;
+    ? `drift was not checked: ${why}`
+    : `drift was checked only in part: ${why}. Audit has compared ${plural(compared, 'object')} with their change bundles, which shows no missing or unapproved object`;
 
 function findingOf({ id, kind, paths }: Pick<Drift, 'id' | 'kind' | 'paths'>, text: string): Finding {
   const { group, namespace, ...named } = splitObjectId(id);

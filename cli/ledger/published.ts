@@ -12,6 +12,7 @@ import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { hostOf, type Io } from '../io.ts';
+import { askedProject } from '../server/asked.ts';
 import { ledgerFromFlags } from './locate.ts';
 
 /** Yields each change bundle once. A source or an entry that cannot be read gets a warning. */
@@ -22,11 +23,13 @@ export async function* publishedChanges(
 ): AsyncGenerator<ChangeFiles> {
   const place = ledgerFromFlags(args, found);
   const copies = join(place.state, 'sources', 'items');
+  // Only the server reads its own ledger, and it compares the cluster with those change bundles itself.
+  const sources = (found?.project.recordSources ?? []).filter(
+    (source) => !('ledger' in source && source.ledger === 'own' && askedProject(args, found) !== undefined),
+  );
   const addresses: readonly StoreAddress[] = [
     ...(existsSync(copies) ? [{ kind: 'folder', name: copies, at: copies } as const] : []),
-    ...(found?.project.recordSources ?? []).map((source) =>
-      addressOf(source, found?.directory ?? '.', place),
-    ),
+    ...sources.map((source) => addressOf(source, found?.directory ?? '.', place)),
   ];
   const seen = new Set<string>();
   for (const address of addresses) {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // How commands find, verify and call the server that the Project names.
-// - find.ts chooses the server and the environment, and flags.ts has the flags. Both load no client.
+// - find.ts chooses the server and the environment, and flags.ts has the flags. Both load no client, so commands import them directly.
 // - asked.ts decides whether a command that reads a ledger asks the server.
 // - open.ts opens the server: cluster.ts makes a port-forward, proof.ts verifies its key, and credential.ts identifies the caller.
 // - connection.ts is the HTTPS client, and named.ts uses it for `--server URL`. server.ts has the types.
 // - changes.ts and content.ts call the routes for changes, and verify their objects. shape.ts checks a Decision.
 export { clusterOf } from './cluster.ts';
-export { hasServer, protectedEnvironment } from './find.ts';
-export { SERVER_FLAGS } from './flags.ts';
+export { protectedEnvironment } from './find.ts';
 export { openServer } from './open.ts';
-export type { Server } from './server.ts';

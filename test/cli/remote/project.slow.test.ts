@@ -185,6 +185,14 @@ describe('without --server, --state or --trust', () => {
       });
       expect((await as('nobody', ['verify', 'record', file, '--format', 'json'])).out).toContain('"decided"');
     }
+    const here = process.cwd();
+    shop.put('folder/countersign.yaml', readFileSync(projectWith('own'), 'utf8'));
+    process.chdir(shop.path('folder'));
+    const verified = await countersign(
+      ['verify', 'record', file, '--format', 'json'],
+      worldFor('nobody'),
+    ).finally(() => process.chdir(here));
+    expect(JSON.parse(verified.out).decided.id).toBe(id);
     const { index } = JSON.parse((await as('bob', ['records', ...(commands[0] ?? [])])).out);
     expect(await as('tom', ['records', 'show', String(index)])).toMatchObject({
       out: '',

@@ -112,8 +112,10 @@ export async function run({ programs, directory, tally: { check } }: PartSetting
     await check('audit asks the server for drift', async () => {
       await createNamespace(access, 'shop');
       const { stdout, stderr } = await countersign(access, ['audit', '--env', 'testing']);
-      expectParts('the output', stdout + stderr, ['drift was not checked']);
-      return stderr;
+      const why =
+        'no key of the webhook has signed a statement about this environment; countersign doctor checks the server';
+      expectSame(`the warnings (${stdout})`, stderr, `warning: drift was not checked: ${why}\n`);
+      return undefined;
     });
     await check('a server with another key is refused', () =>
       expectRefusal(client, { key: generateKeyPair().publicKeyPem }, 'has another key'),
