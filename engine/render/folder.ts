@@ -144,7 +144,8 @@ function readWhole(path: string, real: string, maxBytes: number): Uint8Array {
       });
     const bytes = readUpTo(descriptor, path, maxBytes);
     const after = fstatSync(descriptor, { bigint: true });
-    if (before.mtimeNs !== after.mtimeNs || after.size !== BigInt(bytes.length))
+    // The files inside the single executable report their size as a number.
+    if (before.mtimeNs !== after.mtimeNs || Number(after.size) !== bytes.length)
       throw unreadable(path, 'it changed while it was read', {
         hint: 'try again when no other program writes to it',
       });

@@ -58,7 +58,9 @@ function say(what: string, isRight: boolean, detail = ''): void {
 /** Runs a command in a folder, without the environment of this project's own Node.js. */
 function run(folder: string, command: readonly string[]): { status: number | null; text: string } {
   const [program = '', ...words] = command;
-  const { status, stdout, stderr } = spawnSync(program, words, { cwd: folder, encoding: 'utf8' });
+  // No command may find the cluster of the person who runs this.
+  const env = { ...process.env, KUBECONFIG: join(folder, 'none'), KUBERNETES_SERVICE_HOST: '' };
+  const { status, stdout, stderr } = spawnSync(program, words, { cwd: folder, env, encoding: 'utf8' });
   return { status, text: `${stdout}${stderr}`.trim() };
 }
 
@@ -71,6 +73,7 @@ function tryCommand(name: string, folder: string, command: readonly string[]): v
     [0, 'check', 'map.yaml', '--env', 'shop', '--record', 'record.json', '--key', 'key.pem'],
     [0, 'verify', 'record', 'record.json', '--trust', '.countersign/trust.json', '--env', 'shop'],
     [0, 'policy', 'check', 'policy'],
+    [0, 'install', '--print', '--image', 'registry.example/countersign:1'],
     [3, 'check', 'gone.yaml', '--env', 'shop'],
   ];
   for (const [exit, ...words] of runs) {

@@ -17,7 +17,7 @@ export interface Operators {
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 /** The field managers of Kubernetes itself, and of the tools that deliver. */
-const USUAL = /^(?:kube|helm|kustomize-controller|argocd-|countersign|before-first-apply$|k3s$|unknown$)/;
+const USUAL = /^(?:kube|[hH]elm|kustomize-controller|argocd-|countersign|before-first-apply$|k3s$|unknown$)/;
 
 export async function findOperators(
   api: ClusterApi,

@@ -13,15 +13,19 @@ import { type LedgerLocation, openRows } from '../../../project/ledger/location.
 import { openLedgerSearch } from '../../../project/ledger/search.ts';
 import { isSignedBy } from '../../../project/ledger/timeline.ts';
 import { failureEvent } from '../../observability/log.ts';
-import type { ServerRecorder } from '../../recording/recording.ts';
 import { logOnChange } from '../../registration/reconciler.ts';
 import { openSecret } from '../../registration/secret.ts';
 import type { WebhookSettings } from '../settings.ts';
 
+type Settings = Pick<WebhookSettings, 'ledger' | 'revisionFile' | 'connection' | 'registration'> & {
+  readonly reports: Pick<WebhookSettings['reports'], 'log'>;
+  readonly system: Pick<WebhookSettings['system'], 'now'>;
+};
+
 interface FollowedServer {
   readonly project: () => Project | undefined;
   readonly signer: OpenedKey['signer'];
-  readonly record: ServerRecorder['record'];
+  readonly record: (statement: string) => Promise<unknown>;
 }
 
 interface ProjectChanges {
@@ -37,7 +41,7 @@ const CLAIM = 'recording-project';
 const CLAIM_MS = 30_000;
 
 export function followProject(
-  settings: WebhookSettings,
+  settings: Settings,
   { project, signer, record }: FollowedServer,
 ): ProjectChanges {
   const { ledger, reports, system, revisionFile, connection } = settings;
@@ -125,7 +129,7 @@ async function latestChange(
 
 /** Whether this replica is the one to record a change. The first write to the Secret wins. */
 async function claim(
-  { connection, registration, ledger, system }: WebhookSettings,
+  { connection, registration, ledger, system }: Settings,
   change: string,
 ): Promise<boolean> {
   if (connection === undefined || registration?.secret === undefined || ledger.url === undefined) return true;
