@@ -4,8 +4,7 @@
 export const SLOW = [
   ...['cli/accepted', 'cli/audit', 'cli/files', 'cli/recorded_folder', 'cli/serve_start'],
   ...['cli/discover/search', 'cli/init/ci', 'cli/remote/people', 'cli/remote/server'],
-  ...['cli/demo'],
-  'cli/people/ids',
+  ...['cli/demo', 'cli/people/ids', '**/*.slow'],
   ...['engine/render/limits', 'engine/render/trace', 'policies/pages'],
   ...['ui/access/login', 'ui/approvals/approvals', 'ui/compliance/pages'],
 ].map((name) => `<rootDir>/test/${name}.test.ts`);
