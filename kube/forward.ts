@@ -13,13 +13,15 @@ import { frameOf, messagesOf, upgrade } from './websocket.ts';
 const PROTOCOL = 'v4.channel.k8s.io';
 const [DATA, ERRORS] = [0, 1];
 const WITHIN_MS = 30_000;
-const RIGHTS_HINT =
-  "ask an administrator to bind the Role NAME-client in the server's namespace to you; countersign install has made it";
 
 export interface ServiceName {
   readonly namespace: string;
   readonly name: string;
 }
+
+/** The chart names the Role after the Service. */
+const rightsHint = ({ namespace, name }: ServiceName): string =>
+  `ask an administrator to bind the Role ${name}-client in the namespace ${namespace} to you; countersign install has made it`;
 
 /**
  * Opens one connection to the Service's port `https`, or else to its first port. It needs `get` on the Service, `list` on pods, and `get`
@@ -28,15 +30,16 @@ export interface ServiceName {
 export async function forwardTo(access: ClusterAccess, service: ServiceName): Promise<Duplex> {
   const { pod, port } = await readyPod(access, service);
   const path = `/api/v1/namespaces/${service.namespace}/pods/${pod}/portforward?ports=${port}`;
-  return streamOver(await upgrade(access, path, PROTOCOL, RIGHTS_HINT));
+  return streamOver(await upgrade(access, path, PROTOCOL, rightsHint(service)));
 }
 
 async function readyPod(
   access: ClusterAccess,
   { namespace, name }: ServiceName,
 ): Promise<{ pod: string; port: number }> {
+  const hint = rightsHint({ namespace, name });
   const base = `/api/v1/namespaces/${namespace}`;
-  const spec = at(await read(access, `${base}/services/${name}`), 'spec');
+  const spec = at(await read(access, `${base}/services/${name}`, hint), 'spec');
   const selector = at(spec, 'selector');
   if (!isRecord(selector))
     throw new ClusterError(
@@ -50,7 +53,7 @@ async function readyPod(
     .map(([key, value]) => `${key}=${String(value)}`)
     .join(',');
   const pods = listAt(
-    await read(access, `${base}/pods?${new URLSearchParams({ labelSelector })}`),
+    await read(access, `${base}/pods?${new URLSearchParams({ labelSelector })}`, hint),
     'items',
   ).filter(isReady);
   // A random replica spreads the callers, and lets the next attempt avoid a broken one.
@@ -78,12 +81,12 @@ const isReady = (pod: unknown): boolean =>
   );
 
 /** Undefined if the object is missing. */
-async function read(access: ClusterAccess, path: string): Promise<unknown> {
+async function read(access: ClusterAccess, path: string, hint: string): Promise<unknown> {
   const { status, body } = await send(new URL(`${access.server}${path}`), await access.options(), WITHIN_MS);
   if (status === 401) access.renew();
   if (status === 200) return parseJson(body.toString('utf8'));
   if (status === 404) return undefined;
-  throw refusalOf(path, status, body, RIGHTS_HINT);
+  throw refusalOf(path, status, body, hint);
 }
 
 function streamOver(socket: Duplex): Duplex {
