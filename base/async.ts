@@ -50,8 +50,10 @@ export function sharedRuns(work: () => Promise<void>): () => Promise<void> {
   return () => {
     waiting ??= running.then(() => {
       waiting = undefined;
-      running = work();
-      return running;
+      const run = work();
+      // A failure belongs to the callers of this run, and must not keep the next one from starting.
+      running = run.catch(() => undefined);
+      return run;
     });
     return waiting;
   };
