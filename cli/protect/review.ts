@@ -4,7 +4,7 @@ import { parseSshKey } from '../../attest/ssh/index.ts';
 import { plural, quotedList } from '../../base/text.ts';
 import { assignRoles } from '../../engine/approvals/approval.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
-import { accountIssuers } from '../../engine/config/job_users.ts';
+import { unrecognisedApprovers } from '../../engine/config/job_users.ts';
 import { isAmong, type Person, providerGroups } from '../../engine/config/people.ts';
 import type { Environment, ProjectIssuer } from '../../engine/config/project.ts';
 import type { Notifier } from '../../project/host.ts';
@@ -108,22 +108,18 @@ export function warnOfJobs(settings: Settings, environment: Environment, { warn 
   const issuers = jobIssuersOf(settings, environment);
   const approvers = among(settings, [approversGroup(environment)]);
   for (const { issuer, kind } of issuers) {
-    const accounts = accountIssuers(settings, { issuer, isGitHub: kind === 'github' });
-    // Only the tokens of GitLab state an e-mail address.
-    const unknown = approvers.filter(
-      ({ identities = [], email }) =>
-        !identities.some((one) => accounts.includes(one.issuer)) &&
-        (kind === 'github' || email === undefined),
-    );
+    const jobs = { issuer, isGitHub: kind === 'github' };
+    const { people, hasMembers } = unrecognisedApprovers(settings, [approversGroup(environment)], jobs);
+    const unknown = people.filter((one) => approvers.includes(one));
     if (unknown[0] !== undefined)
       warn(
         `jobs of ${issuer} cannot recognise ${quotedList(unknown.map(({ name }) => name))}, who could approve their own change; so a job is refused unless a person with a listed account starts it`,
         `add each account to --approvers, as in ${unknown[0].name}=${kind}:USER`,
       );
-    if (kind === 'github' && providerGroups(settings.login).includes(approversGroup(environment)))
+    if (hasMembers)
       warn(
         `jobs of ${issuer} cannot recognise members of the provider's groups; so a job is refused unless a person with a listed account starts it`,
-        'add those who start jobs to --deployers, as in alice=github:USER,alice=ADDRESS',
+        `add those who start jobs to --deployers with the address of their login, as in alice=${kind}:USER,alice=ADDRESS`,
       );
   }
   const stuck = approvers.filter((one) => !isReachable(settings, environment, one));

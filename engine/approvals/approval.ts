@@ -18,7 +18,7 @@ import {
   rejectionRemedy,
   rejectionsOfSet,
 } from './rejection.ts';
-import { isSignerAmong, type Signer, underOneName } from './signers.ts';
+import { isSameSigner, isSignerAmong, type Signer, underOneName } from './signers.ts';
 
 /** An approval with a valid signature, as plain values. */
 export interface Approval extends Signer {
@@ -52,8 +52,12 @@ export interface ChangeOrigin {
     readonly id: string;
     readonly how: 'key' | 'oidc' | 'flag';
     readonly trust: 'verified' | 'asserted';
+    /** The subject at the login's issuer, unless the Project lists it. It stays the same when an address changes. */
+    readonly account?: string;
   };
   readonly authors: readonly string[];
+  /** The people who have asked a server for the same objects before. They count as authors. */
+  readonly askedBefore?: readonly Signer[];
 }
 
 /** The approvals that an environment requires, and the approvals that people have signed. */
@@ -106,12 +110,23 @@ export interface ApprovalContext {
   readonly loadedMs?: number | undefined;
 }
 
-/** An `ApprovalContext` with only the name of the requester. */
+/** An `ApprovalContext` that needs only the name of the requester. */
 type ExclusionContext = Omit<ApprovalContext, 'origin'> & {
-  readonly origin: { readonly requester?: { readonly id: string }; readonly authors: readonly string[] };
+  readonly origin: Omit<ChangeOrigin, 'requester'> & {
+    readonly requester?: { readonly id: string; readonly account?: string };
+  };
 };
 
 const MAX_EXCLUDED = 64;
+
+/** A requester in the form in which signers are compared. */
+export const signerOfRequester = ({
+  id,
+  account,
+}: NonNullable<ExclusionContext['origin']['requester']>): Signer => ({
+  person: id,
+  ...(account !== undefined && { account }),
+});
 
 /**
  * Counts approvals by person. Each person counts once and in one role, no matter how many keys or approvals they have. The requester
@@ -203,8 +218,10 @@ function exclusionOf(
   if (approval.isRevoked === true) return 'revoked';
   if (isExpired(approval, context)) return 'expired';
   if (Date.parse(approval.time) > context.time.getTime() + SKEW_MS) return 'not-yet';
-  if (approval.person === context.origin.requester?.id) return 'requester';
-  if (context.origin.authors.includes(approval.person)) return 'author';
+  const { requester, authors, askedBefore = [] } = context.origin;
+  if (requester !== undefined && isSameSigner(approval, signerOfRequester(requester))) return 'requester';
+  if (authors.includes(approval.person) || askedBefore.some((one) => isSameSigner(approval, one)))
+    return 'author';
   if (rulesFor(approval, requirement).length === 0) return 'role';
   // An imported approval does not cover the content of the objects, so it counts only if the rule accepts imports.
   const isBound = approval.how !== 'forge' && approval.imported === undefined;
@@ -362,7 +379,7 @@ function unknownAccountRemedy(id: string): string {
     subject === undefined
       ? `email: ${JSON.stringify(id)}`
       : `identities: [{issuer: ${JSON.stringify(issuer)}, subject: ${JSON.stringify(subject)}}]`;
-  return `list this account under people with ${entry}; jobs of unlisted people count only if each approver has an identity at the job's issuer, or is known by email and the job runs in GitLab`;
+  return `list this account under people with ${entry}; a person's email must be the address of their login, so list the account as an identity if the job has another one; jobs of unlisted people count only if each approver has an identity at the job's issuer`;
 }
 
 /** For each person who does not count but has approved the same objects in another set: how the latest such set differs. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the person who started a job in GitLab or GitHub, and decides whether an unlisted developer is provably none of the approvers.
 import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
-import { addressOf, namesByAddress, personOfAddress, resemblesListed } from './logins.ts';
+import { addressOf, personOfAddress, resemblesListed } from './logins.ts';
 import { isAmong, type Person, personOfIdentity, providerGroups } from './people.ts';
 import type { Environment, Project } from './project.ts';
 
@@ -30,7 +30,7 @@ export function jobUserOf(token: JsonObject): JobUser | undefined {
 }
 
 /** The issuers under which identities state this user's number. GitHub's jobs have an issuer of their own, but carry GitHub's numbers. */
-export function accountIssuers(
+function accountIssuers(
   { forges = [] }: Pick<Project, 'forges'>,
   { issuer, isGitHub }: Pick<JobUser, 'issuer' | 'isGitHub'>,
 ): readonly string[] {
@@ -43,21 +43,20 @@ export function accountIssuers(
   return [issuer, ...(isGitHub ? [`https://${host}`] : []), ...declared.map((forge) => forge.issuer)];
 }
 
-/** The listed person who has this account, or else its address. */
+/** The listed person who has this account, or else its address. An address does not count for a person with another account there. */
 export function personOfJob(project: Project, user: JobUser): Person | undefined {
   const { people = [] } = project;
-  const owners = accountIssuers(project, user).map((issuer) =>
-    personOfIdentity(people, { issuer, subject: user.subject }),
-  );
-  return owners.find((one) => one !== undefined) ?? personOfAddress(people, user.email);
+  const accounts = accountIssuers(project, user);
+  const owners = accounts.map((issuer) => personOfIdentity(people, { issuer, subject: user.subject }));
+  const others = people.filter((one) => !hasAccountAt(one, accounts));
+  return owners.find((one) => one !== undefined) ?? personOfAddress(others, user.email);
 }
 
-/**
- * Whether the token of an unlisted user's job tells that user apart from everybody who may approve in these environments. A member of the
- * provider's groups is told apart if the job gives the user the same name as their login does.
- */
+const hasAccountAt = ({ identities = [] }: Person, issuers: readonly string[]): boolean =>
+  identities.some(({ issuer }) => issuers.includes(issuer));
+
+/** Whether the token of an unlisted user's job tells that user apart from everybody who may approve in these environments. */
 export function isToldApart(project: Project, environments: readonly Environment[], user: JobUser): boolean {
-  const { people = [], login, issuers = [] } = project;
   const from = environments.flatMap(({ approvals = [] }) => approvals.flatMap((rule) => rule.from));
   if (
     from.length === 0 ||
@@ -65,14 +64,29 @@ export function isToldApart(project: Project, environments: readonly Environment
     (user.email !== undefined && resemblesListed(project, user.email))
   )
     return false;
+  const { people, hasMembers } = unrecognisedApprovers(project, from, user);
+  return people.length === 0 && !hasMembers;
+}
+
+/**
+ * The approvers who could start a job of this issuer as a stranger: listed people, and members of the provider's groups. Only an account's
+ * number tells people apart, because one person can have two addresses. If the forge is also the login, approvals by login have that number.
+ */
+export function unrecognisedApprovers(
+  project: Pick<Project, 'people' | 'login' | 'issuers' | 'forges'>,
+  from: readonly string[],
+  jobs: Pick<JobUser, 'issuer' | 'isGitHub'>,
+): { readonly people: readonly Person[]; readonly hasMembers: boolean } {
+  const { people = [], login, issuers = [] } = project;
   const isOpen = providerGroups(login).some((group) => from.includes(group));
-  const hasSameName = namesByAddress(login)
-    ? user.email !== undefined
-    : issuers.some(({ name, issuer }) => name === login?.issuer && issuer === user.issuer);
-  const accounts = accountIssuers(project, user);
-  const isKnown = ({ identities = [], email }: Person): boolean =>
-    identities.some(({ issuer }) => accounts.includes(issuer)) ||
-    (email !== undefined && user.email !== undefined);
-  // Any listed person may be in a group of the provider.
-  return (!isOpen || hasSameName) && people.filter((one) => isOpen || isAmong(one, from)).every(isKnown);
+  const isLogin = issuers.some(({ name, issuer }) => name === login?.issuer && issuer === jobs.issuer);
+  const accounts = accountIssuers(project, jobs);
+  const signsOnlyByLogin = ({ keys = [], ssh = [], identities = [] }: Person): boolean =>
+    keys.length + ssh.length + identities.length === 0;
+  const isKnown = (one: Person): boolean => hasAccountAt(one, accounts) || (isLogin && signsOnlyByLogin(one));
+  return {
+    // Any listed person may be in a group of the provider.
+    people: people.filter((one) => (isOpen || isAmong(one, from)) && !isKnown(one)),
+    hasMembers: isOpen && !isLogin,
+  };
 }

@@ -140,6 +140,7 @@ interface Named {
   readonly id: string;
   readonly how: 'oidc' | 'key';
   readonly isProved: boolean;
+  readonly account?: string;
 }
 
 /**
@@ -149,23 +150,28 @@ interface Named {
  */
 export function identifyRequester({ project }: LoadedProject, evidence: RequesterEvidence): ChangeOrigin {
   const { keyId, tokens, person, requester, authors, environment } = evidence;
-  const key = trustOf(project).keys.find((one) => one.id === keyId)?.name;
+  const key = keyId === undefined ? undefined : trustOf(project).keys.find((one) => one.id === keyId)?.name;
   const owner = key === undefined ? undefined : personOfKey(project.people ?? [], key)?.name;
   const environments = project.environments.filter(
     ({ name }) => environment === undefined || name === environment.name,
   );
-  const all: Named[] = tokens.map((token) => namedBy(token, project, environments));
+  const all: Named[] = tokens.map((token) => ({
+    ...namedBy(token, project, environments),
+    ...accountOf(token, project),
+  }));
   // With a token, `person` only repeats what the token proves.
   if (person !== undefined && !all.some(({ id }) => id === person.name))
     all.push({ id: person.name, how: 'key', isProved: true });
   if (key !== undefined) all.push({ id: owner ?? key, how: 'key', isProved: owner !== undefined });
   const [first, ...others] = all;
   const named = requester === undefined ? [] : [requester];
-  if (first !== undefined)
+  if (first !== undefined) {
+    const { isProved, ...who } = first;
     return {
-      requester: { id: first.id, how: first.how, trust: first.isProved ? 'verified' : 'asserted' },
+      requester: { ...who, trust: isProved ? 'verified' : 'asserted' },
       authors: [...authors, ...others.map(({ id }) => id), ...named],
     };
+  }
   if (requester === undefined) return { authors };
   return { requester: { id: requester, how: 'flag', trust: 'asserted' }, authors };
 }
@@ -177,6 +183,13 @@ function namedBy(token: JsonObject, project: Project, environments: readonly Env
   const user = jobUserOf(token);
   const id = unlistedName(project.login, user ?? factsOf(project, token));
   return { id, how: 'oidc', isProved: user !== undefined && isToldApart(project, environments, user) };
+}
+
+/** The subject that an approval by the login of a token's holder would have, if that person is not listed under it. */
+function accountOf(token: JsonObject, project: Project): Pick<Named, 'account'> {
+  const { issuer, subject } = jobUserOf(token) ?? factsOf(project, token);
+  const isListed = personOfIdentity(project.people ?? [], { issuer, subject }) !== undefined;
+  return issuer === loginIssuer(project)?.issuer && !isListed ? { account: subject } : {};
 }
 
 /**

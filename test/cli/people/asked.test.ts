@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Who asks for a change, by the token of their job: whoever is known there must not pass for a stranger, and approve what they ask for.
 import { expect, it } from '@jest/globals';
-import { approvalFindings } from '../../../engine/approvals/approval.ts';
+import { type Approval, approvalFindings, exclusionsOf } from '../../../engine/approvals/approval.ts';
 import type { Forge, LoginRule, Person } from '../../../engine/config/people.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { identifyRequester } from '../../../project/people/standing.ts';
@@ -76,14 +76,29 @@ it.each<[string, JsonObject, readonly Person[], LoginRule['groups'], string, str
     'verified',
   ],
   ['another account at GitHub', githubJob, [at(GITHUB, '8')], undefined, `${ACTIONS} 7`, 'verified'],
-  ['another address', withAddress('dev@shop.example'), [byAddress], undefined, `${GITLAB} 7`, 'verified'],
+  [
+    'another address, which an approver may also have',
+    withAddress('dev@shop.example'),
+    [byAddress],
+    undefined,
+    `${GITLAB} 7`,
+    'asserted',
+  ],
+  [
+    'the address of a person who has another account',
+    withAddress('bob@shop.example'),
+    [{ ...byAddress, ...at(GITLAB, '8') }],
+    undefined,
+    `${GITLAB} 7`,
+    'asserted',
+  ],
   [
     'a possible member of a group',
     withAddress('Dev+ci@shop.example'),
     [],
     SRE,
     'dev@shop.example',
-    'verified',
+    'asserted',
   ],
   ['an approver has no account there', gitlabJob(), [at(GITHUB, '7')], undefined, `${GITLAB} 7`, 'asserted'],
   ['the token has no address', gitlabJob(), [byAddress], undefined, `${GITLAB} 7`, 'asserted'],
@@ -147,6 +162,47 @@ it.each<[string, JsonObject, readonly Person[], LoginRule['groups'], string, str
     expect(origin).toEqual({ requester: { id, how: 'oidc', trust }, authors: [] });
   },
 );
+
+/** Why an approval by the login with subject 7 and a new address is not counted, after this token has asked. */
+function afterNewAddress(token: JsonObject, issuer: string, people: readonly Person[] = []): unknown {
+  const rules = [{ role: 'approver', count: 1, from: ['approvers'] }];
+  const project = projectOf({
+    people,
+    environments: [{ name: 'production', tier: 'production', approvals: rules }],
+    issuers: [{ name: 'work', issuer, audience: 'countersign', kind: 'generic' }],
+    login: { issuer: 'work', uses: ['approval'], environments: ['*'], groups: SRE },
+  });
+  const origin = identifyRequester({ project, directory: '.' }, { tokens: [token], authors: [] });
+  const approval: Approval = {
+    ...{ person: 'new@shop.example', account: '7', groups: ['approvers'], how: 'login', role: 'approver' },
+    ...{ id: '', environment: 'production', digest: '', projectDigest: '' },
+    ...{ time: '1970-01-01T00:00:00Z', expires: '1970-01-02T00:00:00Z' },
+  };
+  const exclude = exclusionsOf(
+    { rules, people, requester: 'verified', projectDigest: '', given: [] },
+    { environment: 'production', setDigest: '', time: new Date(0), origin },
+  );
+  return [origin.requester?.trust, exclude(approval)];
+}
+
+it('a requester who is known by address cannot approve under a new one', () => {
+  const claims = { email: 'bob@shop.example', email_verified: true, groups: ['sre'] };
+  const login = (subject: string): JsonObject => ({ issuer: LOGIN, subject, claims });
+  expect([
+    afterNewAddress(login('7'), LOGIN),
+    afterNewAddress(login('7'), LOGIN, [byAddress]),
+    afterNewAddress(withAddress('dev@private.example'), GITLAB, [byAddress]),
+    afterNewAddress(login('8'), LOGIN),
+    // An approval by key has no account to compare.
+    afterNewAddress(withAddress('dev@private.example'), GITLAB, [{ ...byAddress, keys: ['bob'] }]),
+  ]).toEqual([
+    ['verified', 'requester'],
+    ['verified', 'requester'],
+    ['verified', 'requester'],
+    ['verified', undefined],
+    ['asserted', 'requester'],
+  ]);
+});
 
 it('the person who signed a request with an SSH key is its requester', () => {
   const found = { project: projectOf({}), directory: '.' };
