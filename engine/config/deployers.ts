@@ -14,6 +14,8 @@ export interface Identity {
   readonly person?: Person;
   /** The verified id token, as in `input.context.oidc`. Empty for an SSH signature. */
   readonly oidc: readonly JsonObject[];
+  /** The SSH key that has signed, as its type and base64. */
+  readonly sshKey?: string;
 }
 
 /**

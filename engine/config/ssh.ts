@@ -108,7 +108,7 @@ export function sshFaults({ people = [], trust }: PeopleSettings): readonly Sche
 /** The person who owns this SSH key, by `people[].ssh` or by an entry of `trust.keys` whose dates include `now`. */
 export function personOfSshKey(
   { people = [], trust }: PeopleSettings,
-  key: SshKey,
+  key: Pick<SshKey, 'line'>,
   now: Date,
 ): Person | undefined {
   const isKey = (line = ''): boolean => line.trim().split(/\s+/, 2).join(' ') === key.line;

@@ -118,7 +118,7 @@ async function bySignature(
   const checkBody = (body: Uint8Array): void => {
     if (bodyDigest(body) !== stated.digest) throw signatureRefused('the SSH signature is for another body');
   };
-  return { person, oidc: [], checkBody };
+  return { person, oidc: [], sshKey: key.line, checkBody };
 }
 
 const signatureRefused = (why: string): WebhookError =>

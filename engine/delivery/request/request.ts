@@ -27,6 +27,8 @@ export interface RequestedChange {
   readonly decision: string;
   /** The approvals that the check has counted. */
   readonly counted: readonly { readonly digest: string; readonly person: string; readonly role: string }[];
+  /** The ids of approvals that seemed to count, and that a check has not counted. They cause no further check. */
+  readonly uncounted?: readonly string[];
   /** Stands for the settings and policies of the check. */
   readonly binding: string;
   /** Set if a rule gives another result without the values of the Secrets, so that the server cannot repeat the check. */

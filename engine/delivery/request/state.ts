@@ -6,7 +6,6 @@ import { type ApprovalRequirement, countApprovals } from '../../approvals/approv
 import { rejectedText, rejectionRemedy } from '../../approvals/rejection.ts';
 import { membersOf } from '../../approvals/signatories.ts';
 import { digestOfAll } from '../../config/binding.ts';
-import type { Identity } from '../../config/deployers.ts';
 import { isAmong, type Person } from '../../config/people.ts';
 import type { Environment, Project } from '../../config/project.ts';
 import type { EnvironmentBinding } from '../../evaluate/binding.ts';
@@ -25,8 +24,8 @@ export interface RequestFacts {
   /** The change bundles, and the requested changes with the newest first. */
   readonly sets: readonly ApprovedSet[];
   readonly changes: readonly RequestedChange[];
-  /** Whether somebody who has asked for a change is still among the deployers. */
-  readonly mayAsk: (identity: Identity) => boolean;
+  /** Whether the requester of a change is still among the deployers, with the same key and under the same name. */
+  readonly mayAsk: (change: RequestedChange) => boolean;
   readonly now: Date;
 }
 
@@ -98,7 +97,8 @@ function afterDenial(change: RequestedChange, lacking: number, facts: RequestFac
     return ['expired', `the environment's settings or policies have changed; ${RENEW}`];
   if (now.getTime() - Date.parse(change.time) > WAITING_MS)
     return ['expired', `it has waited for two weeks; ${RENEW}`];
-  if (!facts.mayAsk(change.identity)) return ['expired', 'its requester may no longer ask for changes'];
+  if (!facts.mayAsk(change))
+    return ['expired', `the key, the name or the role of its requester has changed; ${RENEW}`];
   if (lacking > 0) return ['waiting', `it waits for ${plural(lacking, 'approval')}`];
   if (change.needsSecrets)
     return [
@@ -116,13 +116,14 @@ function rejection({ set, sent }: RequestedChange, { duty }: RequestFacts): Stat
   return one && ['rejected', `${rejectedText(one, 'it')}; ${rejectionRemedy(one)}`];
 }
 
-function countedNow(
-  { set, asked }: RequestedChange,
+/** The approvals that count now. A check knows the objects too, and so may count fewer. */
+export function countedNow(
+  { set, asked, uncounted = [] }: RequestedChange,
   { duty, binding, environment, now }: RequestFacts,
 ): RequestedChange['counted'] {
   if (duty === undefined) return [];
   return countApprovals(
-    { ...duty, given: duty.given.filter(({ digest }) => digest === set) },
+    { ...duty, given: duty.given.filter(({ id, digest }) => digest === set && !uncounted.includes(id)) },
     {
       environment: environment.name,
       setDigest: set,

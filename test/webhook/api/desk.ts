@@ -32,6 +32,8 @@ const RULES = `package main
 
 deny contains "forbidden" if input.data.text == "forbidden"
 
+deny contains "the password is admin" if input.stringData.password == "admin"
+
 warn contains "weak password" if input.stringData.password == "1234"
 `;
 
@@ -206,8 +208,10 @@ export async function openDesk(url?: string) {
       });
       return JSON.parse(Buffer.from(answer).toString()).response.allowed;
     },
-    async restart(): Promise<void> {
+    /** @param edit changes the text of the Project */
+    async restart(edit = (project: string) => project): Promise<void> {
       await replicas[0]?.close();
+      writeFileSync(file, edit(readFileSync(file, 'utf8')));
       replicas[0] = await start();
     },
     async close(): Promise<void> {

@@ -61,7 +61,12 @@ const after = (seconds: number) => optionsOf({ now: new Date(NOW.getTime() + sec
 describe('an SSH signature', () => {
   it('names the owner of the key, and covers the body', async () => {
     const caller = await identify(WRITE, optionsOf());
-    expect(caller).toEqual({ person: alice, oidc: [], checkBody: expect.any(Function) });
+    expect(caller).toEqual({
+      person: alice,
+      oidc: [],
+      sshKey: line.split(' ', 2).join(' '),
+      checkBody: expect.any(Function),
+    });
     caller.checkBody(BODY);
     expect(() => caller.checkBody(Buffer.from('[]'))).toThrow('the SSH signature is for another body');
   });

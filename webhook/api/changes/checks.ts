@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The two checks of a change: when somebody asks for it, and by the server itself when its last approval has come. Each is evaluated first,
 // and then recorded while no other replica records one. So a change that a newer request has superseded is never released.
-import { APPROVAL_RULE } from '../../../engine/approvals/approval.ts';
+import { APPROVAL_RULE, isApprovalRule, signerOfRequester } from '../../../engine/approvals/approval.ts';
 import { REJECTED_RULE } from '../../../engine/approvals/rejection.ts';
+import type { Signer } from '../../../engine/approvals/signers.ts';
 import type { Identity } from '../../../engine/config/deployers.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
 import {
   bindingKey,
+  countedNow,
   type RequestFacts,
   statusOf,
   WAITING_MS,
@@ -16,7 +18,7 @@ import type { Decision } from '../../../engine/index.ts';
 import { WebhookError } from '../../error.ts';
 import type { CheckFacts, CheckResult } from '../check/checking.ts';
 import type { RequestedSet } from '../check/requested.ts';
-import { type ChangesContext, factsOf } from './context.ts';
+import { type ChangesContext, changeRefused, factsOf } from './context.ts';
 
 const CHECK_MS = 60_000;
 
@@ -43,9 +45,13 @@ export async function ask(
   const change = await replicas.alone(async () => {
     await store.catchUp();
     const earlier = repeatedBy(result, factsOf(environment, context));
-    if (earlier !== undefined) return earlier;
+    if (earlier !== undefined) {
+      // The first request may have failed after it was stored, and before the other replicas were told.
+      await replicas.announce();
+      return earlier;
+    }
     const { application, revision, sent, asked, purpose, needsSecrets } = result.requested;
-    const { person, oidc } = identity;
+    const { person, oidc, sshKey } = identity;
     const request = {
       ...{
         environment,
@@ -58,7 +64,7 @@ export async function ask(
       ...(revision !== undefined && { revision }),
       ...(purpose && { purpose }),
       ...(needsSecrets && { needsSecrets }),
-      identity: { oidc, ...(person && { person }) },
+      identity: { oidc, ...(person && { person }), ...(sshKey !== undefined && { sshKey }) },
       binding: bindingKey(before.binding),
     };
     return record(request, result, context);
@@ -69,41 +75,57 @@ export async function ask(
 
 /** Checks a waiting change again, if it has its approvals. An allow releases it. */
 export async function release(change: RequestedChange, context: ChangesContext): Promise<void> {
-  const { environment, identity, asked } = change;
+  const { environment } = change;
   const isDue = (): boolean => {
     const facts = factsOf(environment, context);
     return facts.changes.some(({ check }) => check === change.check) && statusOf(change, facts).isDue;
   };
   if (!isDue()) return;
+  const expected = countedNow(change, factsOf(environment, context)).map(({ digest }) => digest);
+  const result = await evaluateAgain(change, context);
+  if (result.decision.setDigest !== change.set)
+    throw new WebhookError('INTERNAL', 'the stored objects of a change make another set');
+  const uncounted = [...(change.uncounted ?? []), ...expected].filter(
+    (id) => !result.requested.counted.some(({ digest }) => digest === id),
+  );
+  await context.replicas.alone(async () => {
+    await context.store.catchUp();
+    if (isDue()) await record({ ...change, uncounted }, result, context);
+  });
+  await context.replicas.catchUp();
+}
+
+/** Evaluates the stored request of a waiting change, and records nothing. */
+export async function evaluateAgain(
+  change: RequestedChange,
+  context: ChangesContext,
+): Promise<RequestResult> {
+  const { environment, identity, asked } = change;
   const { body, removals } = await context.store.contentOf(change);
-  const result = await evaluate(Buffer.from(body), context, {
+  return evaluate(Buffer.from(body), context, {
     environment,
     oidc: identity.oidc,
     requested: { removals, asked },
   });
-  if (result.decision.setDigest !== change.set)
-    throw new WebhookError('INTERNAL', 'the stored objects of a change make another set');
-  await context.replicas.alone(async () => {
-    await context.store.catchUp();
-    if (isDue()) await record(change, result, context);
-  });
-  await context.replicas.catchUp();
 }
 
 /** For the digest of sent objects: who has asked for them without success so far. Asking through somebody else must not let them approve. */
 export function askedBefore(
   changes: readonly RequestedChange[],
   now: Date,
-): ReadonlyMap<string, readonly string[]> {
+): ReadonlyMap<string, readonly Signer[]> {
   const open = changes.filter(
     ({ deniedBy, time }) => deniedBy !== undefined && now.getTime() - Date.parse(time) < WAITING_MS,
   );
-  return new Map(
-    [...Map.groupBy(open, ({ sent }) => sent)].map(([sent, all]) => [
-      sent,
-      all.flatMap(({ asked }) => asked.requester?.id ?? []),
-    ]),
+  return new Map([...Map.groupBy(open, ({ sent }) => sent)].map(([sent, all]) => [sent, requestersOf(all)]));
+}
+
+/** Each requester once. A new check of a set replaces the earlier one, so it hands on the people who had asked before. */
+function requestersOf(changes: readonly RequestedChange[]): readonly Signer[] {
+  const all = changes.flatMap(({ asked: { requester, askedBefore: earlier = [] } }) =>
+    requester === undefined ? earlier : [...earlier, signerOfRequester(requester)],
   );
+  return [...new Map(all.map((one) => [`${one.person}\n${one.account}`, one])).values()];
 }
 
 type RequestResult = CheckResult & { readonly requested: RequestedSet };
@@ -125,6 +147,7 @@ async function evaluate(
 /**
  * The change that a request repeats, unless that needs a new check. The same objects from another commit are the same change while it is
  * the latest one or in force, so a commit that changes nothing asks nobody.
+ * @throws {WebhookError} CHANGE_REFUSED
  */
 function repeatedBy(
   { decision, requested }: RequestResult,
@@ -139,7 +162,10 @@ function repeatedBy(
     own.find(({ set }) => set === decision.setDigest) ?? (latest && isSame(latest) ? latest : undefined);
   if (earlier === undefined) return undefined;
   const { state } = statusOf(earlier, facts);
-  if (state === 'released') return earlier;
+  if (state === 'released') {
+    refuseDeniedSecrets({ decision, requested });
+    return earlier;
+  }
   // A break-glass, or a rule that denies now, gives a waiting change another result.
   if (state === 'waiting') return deniedBy(decision) === 'approvals' ? earlier : undefined;
   if (earlier.set !== decision.setDigest || state === 'denied' || state === 'expired') return undefined;
@@ -147,11 +173,25 @@ function repeatedBy(
   return isLifted && !isInForce(facts.timeline, earlier.set) ? undefined : earlier;
 }
 
-function deniedBy({ verdict, findings }: Decision): RequestedChange['deniedBy'] {
+/** No digest covers the values of Secrets, so the release of a change says nothing about the values that this request has. */
+function refuseDeniedSecrets({ decision, requested }: Pick<RequestResult, 'decision' | 'requested'>): void {
+  const denial = blocking(decision).find(
+    ({ rule, object }) => !isApprovalRule(rule) && (object?.kind === 'Secret' || requested.needsSecrets),
+  );
+  if (denial !== undefined)
+    throw changeRefused(
+      `the change is released, but a rule denies it with these Secrets: ${JSON.stringify(denial.message)}`,
+      'fix the Secrets, and run the same deploy again',
+    );
+}
+
+const blocking = ({ verdict, findings }: Decision): Decision['findings'] =>
+  verdict === 'allow' ? [] : findings.filter(({ result }) => result === 'fail' || result === 'error');
+
+function deniedBy(decision: Decision): RequestedChange['deniedBy'] {
+  const { verdict } = decision;
   if (verdict === 'allow') return undefined;
-  const rules = findings
-    .filter(({ result }) => result === 'fail' || result === 'error')
-    .map(({ rule }) => rule);
+  const rules = blocking(decision).map(({ rule }) => rule);
   if (rules.includes(REJECTED_RULE)) return 'rejection';
   return verdict === 'deny' && rules.every((rule) => rule === APPROVAL_RULE) ? 'approvals' : 'rules';
 }

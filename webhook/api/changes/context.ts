@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import type { Signer } from '../../../attest/sign/key.ts';
 import { type Identity, mayDeploy } from '../../../engine/config/deployers.ts';
+import { personOfSshKey } from '../../../engine/config/ssh.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
 import { type RequestFacts, statusOf, waitsFor } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
@@ -64,15 +65,14 @@ export function factsOf(name: string, context: ChangesContext): RequestFacts {
     });
   return {
     ...{ project, environment, timeline, now: now() },
-    mayAsk: ({ person: earlier, oidc }) => {
+    mayAsk: ({ identity: { oidc, sshKey: line = '' }, asked: { requester } }) => {
       const [token] = oidc;
-      const person = token
-        ? personOfToken(project, token)
-        : project.people?.find(({ name }) => name === earlier?.name);
-      return (
-        (token ?? person) !== undefined &&
-        mayDeploy(project, environment, { oidc, ...(person && { person }) })
-      );
+      const person = token ? personOfToken(project, token) : personOfSshKey(project, { line }, now());
+      const identity = { oidc, ...(person && { person }) };
+      // Under another name, the approval of the requester would count.
+      const today = context.checks.requesterOf(name, identity);
+      const isSame = today !== undefined && today.id === requester?.id && today.trust === requester.trust;
+      return isSame && mayDeploy(project, environment, identity);
     },
     binding: rules.binding,
     duty: rules.standing?.approvals,

@@ -12,7 +12,8 @@ import { queryOf } from '../check/caller.ts';
 import { httpStatusOf } from '../check/endpoint.ts';
 import { callerRefused, identify } from '../identity.ts';
 import type { JobWarnings } from '../warnings.ts';
-import type { ChangesService } from './index.ts';
+import type { ChangesContext } from './context.ts';
+import type { ChangeRoutes } from './routes.ts';
 
 const PATH = /^(\/v1\/(?:changes|applications|rollbacks|statements))(?:\/([^/?]+)(\/objects)?)?(?:\?|$)/;
 /** Each `deploy` that waits holds one request open. */
@@ -33,7 +34,7 @@ interface EndpointOptions {
 }
 
 export function openChangesEndpoint(
-  { routes, context }: Pick<ChangesService, 'routes' | 'context'>,
+  { routes, context }: { readonly routes: ChangeRoutes; readonly context: ChangesContext },
   { limits, warnings, notReady }: EndpointOptions,
 ): ChangesEndpoint {
   const { checks, log, now } = context;

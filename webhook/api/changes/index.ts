@@ -9,7 +9,7 @@ import { repeat, sharedRuns } from '../../../base/async.ts';
 import { failureOf } from '../../../base/error.ts';
 import { statusOf } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary, SetContent } from '../../../engine/delivery/request/view.ts';
-import { askedBefore, release } from './checks.ts';
+import { askedBefore, evaluateAgain, release } from './checks.ts';
 import { type ChangesContext, type ChangesOptions, environmentsOf, factsOf, summaryOf } from './context.ts';
 import { openReplicas } from './replicas.ts';
 import { type ChangeRoutes, openRoutes } from './routes.ts';
@@ -64,17 +64,29 @@ export function openChanges(options: ChangesOptions): ChangesService {
       .filter((name) => deliveries.timelineOf(name) !== undefined)
       .map((name) => factsOf(name, context));
   const sweep = sharedRuns(async () => {
+    // Only the newest request of an application can wait. This runs beside admissions, so the others must cost nothing.
     for (const facts of known())
-      for (const change of facts.changes)
-        if (change.deniedBy === 'approvals' && statusOf(change, facts).isDue)
+      for (const [change] of Map.groupBy(facts.changes, ({ application }) => application).values())
+        if (change?.deniedBy === 'approvals' && statusOf(change, facts).isDue)
           await release(change, context).catch(failed);
   });
+  // The last approval may reach any replica. Its thread for checks must not first have to start and load the rules then.
+  let warmed: string | undefined;
+  async function warm(): Promise<void> {
+    const newest = store.changes().find(({ deniedBy }) => deniedBy === 'approvals');
+    if (newest === undefined || newest.decision === warmed) return;
+    const facts = known().find(({ environment }) => environment.name === newest.environment);
+    if (facts === undefined) return;
+    warmed = newest.decision;
+    if (statusOf(newest, facts).state === 'waiting') await evaluateAgain(newest, context);
+  }
   let isRead = false;
   const stop = repeat(0, async () => {
     try {
       if (isNeeded() && !isRead) await replicas.catchUp();
       isRead = isNeeded();
       await sweep();
+      await warm();
     } catch (error) {
       failed(error);
     }

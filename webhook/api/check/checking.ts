@@ -3,6 +3,7 @@
 // returns the Decision and a statement that the main thread then signs and records.
 import { type ImageDigest, type ImageProverOptions, openImageProver } from '../../../attest/image/index.ts';
 import { namesUsers } from '../../../engine/approvals/index.ts';
+import type { Signer } from '../../../engine/approvals/signers.ts';
 import { attestedImages, readClaims } from '../../../engine/attestations/attested.ts';
 import type { CustomKind } from '../../../engine/config/project.ts';
 import { restsOnDecision } from '../../../engine/delivery/bundle/behind.ts';
@@ -77,7 +78,7 @@ export interface CheckFacts {
   /** The sets in force of the environment, if this server knows them. */
   readonly inForce?: readonly HeldSet[] | undefined;
   /** The people who have asked for objects before, by `setDigest` of the request. They count as authors. */
-  readonly askedBefore?: ReadonlyMap<string, readonly string[]> | undefined;
+  readonly askedBefore?: ReadonlyMap<string, readonly Signer[]> | undefined;
   /** Set for `POST /v1/changes`, and for the server's second check of such a change. */
   readonly requested?: FirstCheck;
 }
@@ -285,12 +286,15 @@ function requesterAndAuthorsOf(
   { requester: proved, askedBefore, requested }: CheckFacts,
 ): RequesterAndAuthors {
   if (requested?.asked !== undefined) return requested.asked;
-  const earlier = new Set(askedBefore?.get(setDigest));
-  const authors = [...stated, ...[...earlier].filter((name) => name !== proved?.id)];
+  const others = (askedBefore?.get(setDigest) ?? []).filter(
+    ({ person, account }) => person !== proved?.id || account !== proved.account,
+  );
+  const authors = [...stated, ...others.map(({ person }) => person).filter((name) => name !== proved?.id)];
+  const origin = { authors, ...(others.length > 0 && { askedBefore: others }) };
   const named = requester === undefined ? [] : [requester];
-  if (proved !== undefined) return { requester: proved, authors: [...authors, ...named] };
-  if (requester === undefined) return { authors };
-  return { requester: { id: requester, how: 'flag', trust: 'asserted' }, authors };
+  if (proved !== undefined) return { ...origin, requester: proved, authors: [...authors, ...named] };
+  if (requester === undefined) return origin;
+  return { ...origin, requester: { id: requester, how: 'flag', trust: 'asserted' } };
 }
 
 /** The number of images that are verified at the same time. The deadline of the check limits the total time. */
