@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/** Tests that run many whole commands or a login provider. `npm run suite -- slow` runs them, and the gate always does. */
+/** Tests that run many whole commands or a login provider. `npm run suite -- slow` runs them with each `*.slow.test.ts`. */
 export const SLOW = [
   ...['cli/accepted', 'cli/audit', 'cli/files', 'cli/recorded_folder', 'cli/serve_start'],
   ...['cli/discover/search', 'cli/init/ci', 'cli/remote/people', 'cli/remote/server'],
-  ...['cli/demo', 'cli/people/ids', '**/*.slow'],
+  ...['cli/demo', 'cli/people/ids'],
   ...['engine/render/limits', 'engine/render/trace', 'policies/pages'],
   ...['ui/access/login', 'ui/approvals/approvals', 'ui/compliance/pages'],
 ].map((name) => `<rootDir>/test/${name}.test.ts`);
@@ -29,6 +29,7 @@ export default {
   testPathIgnorePatterns: [
     '/node_modules/',
     ...SLOW,
+    '[.]slow[.]test[.]ts$',
     '<rootDir>/test/cosign/',
     '<rootDir>/test/docs/',
     '<rootDir>/test/archive/',
