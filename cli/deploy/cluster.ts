@@ -24,8 +24,8 @@ export interface ClusterObjects {
   list(group: string, kind: string): Promise<readonly unknown[]>;
   /** Server-side apply. Approved values win over those of other field managers. */
   apply(id: string, json: Uint8Array, isDryRun?: boolean): Promise<WriteResult>;
-  /** Sends an update that changes nothing. */
-  touch(id: string): Promise<WriteResult>;
+  /** Sends a JSON merge patch. */
+  patch(id: string, json: Uint8Array): Promise<WriteResult>;
   /** An object that is missing counts as deleted. */
   delete(id: string, isDryRun?: boolean): Promise<WriteResult>;
 }
@@ -98,11 +98,11 @@ export function clusterObjects(api: ClusterApi, context: string | undefined): Cl
         `fieldManager=countersign&force=true${dryRun(isDryRun)}`,
         { method: 'PATCH', contentType: 'application/apply-patch+yaml', body: json },
       ),
-    touch: async (id) =>
+    patch: async (id, json) =>
       write(await pathOf(id), 'fieldManager=countersign', {
         method: 'PATCH',
         contentType: 'application/merge-patch+json',
-        body: {},
+        body: json,
       }),
     async delete(id, isDryRun = false) {
       const result = await write(await pathOf(id), `propagationPolicy=Background${dryRun(isDryRun)}`, {

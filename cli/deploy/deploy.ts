@@ -2,7 +2,7 @@
 // `countersign deploy`: asks for a change, waits for its approvals, applies it, and confirms it.
 // - plan.ts, rollback.ts and remove.ts find out what to ask for and how to apply it. They only read and make dry runs.
 // - request.ts asks the server, with the links of links.ts, and approvals.ts waits.
-// - delivery.ts chooses the way: helm/, a program (program.ts), or server-side apply (apply.ts, objects.ts, cluster.ts).
+// - delivery.ts chooses the way: the user's Helm (helm/upgrade.ts), a program (program.ts), or server-side apply (apply.ts, objects.ts, cluster.ts).
 // - follow.ts waits until the change is ready, record.ts writes its record, and report.ts prints.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -113,7 +113,7 @@ async function withDeployment(
   if (found === undefined)
     throw new UsageError(
       'there is no countersign.yaml in this folder',
-      'run countersign protect and countersign install, or name the file with --project FILE',
+      'go to its folder, or name it with --project FILE; countersign protect writes a new one',
     );
   const environment = protectedEnvironment(found, args);
   // Files that cannot be written must be noticed before people are asked.

@@ -1,13 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and renders what the command line names, as `check --server` does, and prepares its delivery. Nothing is touched yet.
 
+import { isDeepStrictEqual } from 'node:util';
 import { refuseUnbundled } from '../../engine/delivery/bundle/files.ts';
 import { objectId } from '../../engine/index.ts';
-import { readDocuments } from '../../engine/manifest/index.ts';
+import {
+  type Document,
+  locate,
+  readDocuments,
+  type Source,
+  type Trace,
+  tryReadDocuments,
+} from '../../engine/manifest/index.ts';
 import { inNamespace, scopesOf } from '../../engine/record/listable.ts';
 import { objectOf } from '../../engine/record/set.ts';
 import type { ChartSource, RenderedStream, Renderer } from '../../engine/render/index.ts';
 import { recognise } from '../../engine/render/recognise.ts';
+import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { refusalOf } from '../../project/discover/rendering.ts';
 import { type ReadSet, readSet } from '../check/server/check.ts';
 import { UsageError } from '../exit.ts';
@@ -35,7 +44,7 @@ export async function planChange(run: Deployment, builtIn: Renderer): Promise<Pl
     for (const flag of ['kube-version', 'api-versions', 'root'].filter((one) => args.has(one)))
       io.err(`note: --${flag} has no effect, because your Helm renders the chart for the cluster\n`);
     helm = await renderForRelease(source, inCluster(run));
-    return traced(helm, () =>
+    return traced(helm, reader, () =>
       builtIn.chart({
         ...source,
         job: { ...source.job, release: args.text('release') ?? run.application, includeCrds: true },
@@ -63,29 +72,27 @@ export async function planChange(run: Deployment, builtIn: Renderer): Promise<Pl
   };
 }
 
-/** Lets findings name the line of a template or value, if the built-in Helm renders the object alike. It runs only for a finding. */
+/** Lets findings name the line of a template or value, which only the built-in Helm can trace. It runs only if there is a finding. */
 function traced(
-  { source, ...rest }: RenderedStream,
+  rendered: RenderedStream,
+  reader: YamlReader,
   renderBuiltIn: () => Promise<RenderedStream>,
 ): RenderedStream {
-  let own: Promise<RenderedStream | undefined> | undefined;
-  const lines = (bytes: Uint8Array): readonly string[] => Buffer.from(bytes).toString().split('\n');
-  return {
-    ...rest,
-    source: {
-      ...source,
-      async trace(value) {
-        own ??= renderBuiltIn().catch((error: unknown) => void refusalOf(error));
-        const other = (await own)?.source;
-        const [mine, its] = [source, other ?? source].map(({ bytes }) =>
-          lines(bytes)
-            .slice(value.document.line - 1, value.location.line)
-            .join('\n'),
-        );
-        return (mine === its ? await other?.trace?.(value) : undefined) ?? value.location;
-      },
-    },
+  let builtIn:
+    | Promise<{ readonly source: Source; readonly documents: readonly Document[] } | undefined>
+    | undefined;
+  const trace: Trace = async ({ document: { id }, pointer, location }) => {
+    builtIn ??= renderBuiltIn().then(
+      ({ source }) => ({ source, documents: tryReadDocuments(source, reader) ?? [] }),
+      (error: unknown) => void refusalOf(error),
+    );
+    const { source, documents } = (await builtIn) ?? {};
+    const document = documents?.find((one) => isDeepStrictEqual(one.id, id));
+    if (source?.trace === undefined || document === undefined) return location;
+    const found = await source.trace({ document, pointer, location: locate(source, document, pointer) });
+    return { ...found, line: location.line, column: location.column };
   };
+  return { ...rendered, source: { ...rendered.source, trace } };
 }
 
 /** The listed objects with their rendered values, where the set has placeholders for random ones. */

@@ -15,7 +15,7 @@ import { textReport } from '../output/text/index.ts';
 import { differenceText } from '../people/sets/change_text.ts';
 import type { WaitOutcome } from '../wait/follow.ts';
 import type { Change, Deployment, Plan } from './deployment.ts';
-import { leftBehind } from './objects.ts';
+import { isHookObject, leftBehind, only } from './objects.ts';
 import { commandOf, type KeptRecord, projectFlag, verifyCommand } from './record.ts';
 
 /** The end of a run. `waiting` is for approvals, and `timed-out` for the cluster. */
@@ -87,9 +87,13 @@ export async function showChange(change: Change, plan: Plan, run: Deployment): P
     : current?.set === change.set
       ? []
       : change.deletes;
+  // A hook that the change lacks has run already, and does not stay.
+  const running = current && {
+    objects: only(current.objects, (id, json) => change.objects.has(id) || !isHookObject(json)),
+  };
   if (state !== 'denied')
     say(
-      differenceText({ objects: change.objects, deletes }, current, {
+      differenceText({ objects: change.objects, deletes }, running, {
         hidesCredentials: true,
         showAll: args.has('all') ? undefined : 'add --all',
       }),

@@ -21,6 +21,7 @@ import {
   refuseUnreleasable,
 } from './helm/release.ts';
 import { streamSource } from './helm/render.ts';
+import { undoFields } from './helm/resume.ts';
 import { isHookObject, leftBehind, only, withLiveValues } from './objects.ts';
 import { provedSet } from './request.ts';
 
@@ -134,9 +135,10 @@ async function prepareHelm(target: ProvedSet, writes: Writes, run: InCluster): P
     run.cluster,
   );
   return async ({ deletes }) => {
-    // Helm finds what to remove by comparing with its last revision, so an interrupted rollback must not be that one.
-    if (fitting[0] === last && isUnfinished(last) && wanted !== last) await release.drop(last);
     await write({ objects: definitions, deletes: [] }, run);
+    const newer = history.findLast((one) => !fitting.includes(one));
+    if (fitting[0] === last && isUnfinished(last) && newer !== undefined && !stored.isServerSide)
+      await undoFields(newer.number, wanted.number, release, run);
     if (wanted !== last || last.status !== 'deployed')
       await release.change([
         'rollback',

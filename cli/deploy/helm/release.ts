@@ -20,7 +20,7 @@ export interface Revision {
 }
 
 /** A revision as Helm stores it, or as a dry run would. */
-export interface ReleaseContent {
+interface ReleaseContent {
   /** The manifest and the hooks, as `helm template` prints them. */
   readonly stream: string;
   readonly isServerSide: boolean;
@@ -41,7 +41,7 @@ export interface Release {
   drop(revision: Revision): Promise<void>;
 }
 
-export const releaseSecretId = (name: string, namespace: string, revision: number): string =>
+const releaseSecretId = (name: string, namespace: string, revision: number): string =>
   `/Secret/${namespace}/sh.helm.release.v1.${name}.v${revision}`;
 
 export const isPending = ({ status }: Revision): boolean => status.startsWith('pending-');

@@ -12,6 +12,7 @@ import { type Writes, write } from '../apply.ts';
 import { type Apply, ApplyError, type Change, type InCluster } from '../deployment.ts';
 import { progressOf } from '../follow.ts';
 import { isHookObject, only } from '../objects.ts';
+import type { ProgramResult } from '../program.ts';
 import {
   differencesFrom,
   documentsOf,
@@ -32,6 +33,7 @@ import {
   refuseUnreleasable,
 } from './release.ts';
 import { DRY_RUN, type HelmChart, openChart } from './render.ts';
+import { refuseTwin } from './twin.ts';
 
 /** A chart that Helm has rendered for the release. */
 export interface RenderedChart extends RenderedStream {
@@ -74,6 +76,8 @@ export async function renderForRelease(source: ChartSource, run: InCluster): Pro
     chart: await openChart(source, release, run),
   };
   const state = await stateOf(history, upgrade);
+  if (history.length === 0 && !run.args.has('release') && !run.args.has('application'))
+    await refuseTwin(release, state.source);
   return {
     source: state.source,
     unstable: state.unstable,
@@ -167,19 +171,21 @@ async function prepare({ objects, deletes }: Writes, state: ReleaseState, upgrad
     if (![...objects.keys()].some(isDefinitionId) || !MISSING_KIND.test(result.err)) contentOf(result);
   }
   return async (change) => {
-    const history = await release.history();
+    const dryRun = () => release.helm([...chart.upgrade, ...DRY_RUN]);
+    const [history, tried] = await Promise.all([release.history(), dryRun()]);
     const now =
       JSON.stringify(history) === JSON.stringify(state.history) ? state : await stateOf(history, upgrade);
-    // These steps touch the cluster before Helm's own dry run can work, so the chart is first compared as it renders now.
-    if (now.done !== undefined || now.redone !== undefined || definitions.size > 0)
+    const isPrepared = now.redone !== undefined || definitions.size > 0;
+    // The cluster must be prepared before Helm's dry run can work, so the chart is first compared as it renders now.
+    if (isPrepared || now.done !== undefined)
       refuseDifferences(change, await chart.render(now.earlier), upgrade);
     if (now.redone !== undefined) await release.drop(now.redone);
     await write({ objects: definitions, deletes: [] }, run);
     if (now.done !== undefined) await repair(now.done, change, upgrade);
-    else await runUpgrade(change, lacksNamespace, upgrade);
+    else await runUpgrade(change, isPrepared ? await dryRun() : tried, lacksNamespace, upgrade);
     // Helm 3 sends no request for an unchanged Secret, and the server knows a Secret only from a request.
     const secrets = only(objects, (id, json) => isSecretId(id) && !isHookObject(json));
-    for (const id of secrets.keys()) await run.cluster.touch(id);
+    for (const id of secrets.keys()) await run.cluster.patch(id, Buffer.from('{}'));
     await write({ objects: new Map(), deletes: change.deletes }, run);
   };
 }
@@ -193,9 +199,13 @@ function refuseDifferences(change: Change, source: Source, upgrade: Upgrade): vo
   ]);
 }
 
-async function runUpgrade(change: Change, lacksNamespace: boolean, upgrade: Upgrade): Promise<void> {
+async function runUpgrade(
+  change: Change,
+  result: ProgramResult,
+  lacksNamespace: boolean,
+  upgrade: Upgrade,
+): Promise<void> {
   const { release, chart } = upgrade;
-  const result = await release.helm([...chart.upgrade, ...DRY_RUN]);
   if (!result.isSuccess) throw new ApplyError('helm', 'the dry run of Helm failed', errorLines(result));
   const content = contentOf(result);
   refuseDifferences(change, chart.sourceOf(content.stream), upgrade);

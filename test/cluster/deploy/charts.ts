@@ -14,6 +14,7 @@ kind: ConfigMap
 metadata: {name: {{ .Release.Name }}-state}
 data:
   release: {{ .Release.IsUpgrade }}/{{ .Release.Revision }}
+  {{ if .Release.IsUpgrade }}upgraded: "yes"{{ end }}
   probe: {{ dig "metadata" "labels" "probe" "none" (lookup "v1" "Namespace" "" "default") | quote }}
 ---
 apiVersion: v1
@@ -27,6 +28,20 @@ stringData: {random: {{ randAlphaNum 9 | quote }}, given: {{ .Values.password | 
 const FAREWELL = `apiVersion: v1
 kind: ConfigMap
 metadata: {name: {{ .Release.Name }}-farewell, annotations: {helm.sh/hook: post-delete}}
+`;
+
+/** Makes the API server refuse one object of the release api, as a quota or another webhook might. */
+const REFUSING_POLICY = `apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: refuse}
+spec:
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [configmaps]}]}
+  validations: [{expression: "object.metadata.name != 'api-state'", reason: Forbidden}]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: refuse}
+spec: {policyName: refuse, validationActions: [Deny]}
 `;
 
 const history = async (scene: Scene, release: string): Promise<readonly string[]> =>
@@ -133,16 +148,30 @@ export async function withHelm4(scene: Scene): Promise<void> {
 
 export async function withHelm3(scene: Scene): Promise<void> {
   const deploy = `PATH=${dirname(program('helm3'))}:$PATH countersign deploy chart --release api`;
-  await scene.check('Helm 3 installs a chart, and a new value of a Secret is an upgrade', async () => {
+  await scene.check('Helm 3 installs a chart, and upgrades it with a new value of a Secret', async () => {
     for (const [flags, password, release] of [
       ['', 'first', 'false/1'],
-      ['--set password=second', 'second', 'true/2'],
+      ['--set password=second,banner=', 'second', 'true/2'],
     ] as const) {
       const running = scene.start(`${deploy} ${flags}`);
       await scene.approve(running);
       await scene.end(running);
-      expectSame('settings', await settings(scene, 'api'), ['Hello', 'Sale', release]);
+      expectSame('settings', await settings(scene, 'api'), [
+        'Hello',
+        flags === '' ? 'Sale' : undefined,
+        release,
+      ]);
       expectSame('the Secret', await scene.stored('secrets/api', 'data', 'given'), btoa(password));
     }
+  });
+  await scene.check('a rollback that Helm 3 has left half done is finished', async () => {
+    const probe = 'kubectl -n shop annotate configmap api-state countersign.dev/probe=1 --dry-run=server';
+    scene.write('refuse.yaml', REFUSING_POLICY);
+    await scene.run(`kubectl apply -f refuse.yaml && while ${probe}; do sleep 0.2; done`);
+    await scene.run(`${deploy} --rollback`, 6);
+    await scene.run(`kubectl delete -f refuse.yaml && until ${probe}; do sleep 0.2; done`);
+    await scene.run(`${deploy} --rollback`);
+    expectSame('settings', await settings(scene, 'api'), ['Hello', 'Sale', 'false/1']);
+    expectSame('the added field', await scene.stored('configmaps/api-state', 'data', 'upgraded'), undefined);
   });
 }

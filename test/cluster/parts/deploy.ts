@@ -11,8 +11,11 @@ export function run(setting: PartSetting): Promise<void> {
     writeChart(scene);
     await scene.run('countersign protect shop --approvers bob=bob.pub,carol=carol.pub --need 2');
     await scene.run('countersign install --local');
-    await withHelm4(scene);
-    await Promise.all([withHelm3(scene), withManifests(scene), withGitOps(scene)]);
+    // Each has an application of its own. Only the first stops the scheduler and changes what `lookup` finds.
+    await Promise.all([
+      withHelm4(scene).then(() => withHelm3(scene)),
+      withManifests(scene).then(() => withGitOps(scene)),
+    ]);
     await withCommand(scene);
   });
 }
