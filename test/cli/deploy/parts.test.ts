@@ -5,6 +5,7 @@ import { parseCommand } from '../../../cli/args.ts';
 import { approvalLines } from '../../../cli/deploy/approvals.ts';
 import { deploy } from '../../../cli/deploy/deploy.ts';
 import { applicationOf } from '../../../cli/deploy/flags.ts';
+import { refuseTwin } from '../../../cli/deploy/helm/twin.ts';
 import { linksOf } from '../../../cli/deploy/links.ts';
 import { inApplyOrder, withEncodedSecrets, withLiveValues } from '../../../cli/deploy/objects.ts';
 
@@ -36,6 +37,30 @@ describe('the command line of deploy', () => {
       command: ['kubectl', '--rollback', '--', '-f'],
     });
   });
+});
+
+describe('a new release without --release', () => {
+  const beside = (chart: string) =>
+    refuseTwin(
+      {
+        name: 'shop',
+        helm: async () => ({
+          isSuccess: true,
+          out: JSON.stringify([{ name: 'web', chart }]),
+          err: '',
+          end: '',
+        }),
+      },
+      { bytes: Buffer.from('# Source: shop/templates/web.yaml') },
+    );
+
+  it('is refused if the chart runs under another name', () =>
+    expect(beside('shop-0.1.0-rc.1')).rejects.toMatchObject({
+      message: 'this chart already runs as "web", and --release is missing',
+      hint: 'add --release web to change what runs, or --release shop to install a second copy',
+    }));
+
+  it('is accepted beside another chart', () => expect(beside('shop-mail-0.1.0')).resolves.toBeUndefined());
 });
 
 describe('the links of a change', () => {
