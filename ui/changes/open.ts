@@ -16,7 +16,7 @@ import {
 } from '../site/index.ts';
 import { lastApprovedIn, pendingIn, runningIn } from './current.ts';
 import { historyAt } from './earlier.ts';
-import { latestCheckOf, nearestOf, otherVersionsOf, releaseOf } from './history.ts';
+import { latestCheckOf, otherVersionsOf, releaseOf } from './history.ts';
 import { listChanges } from './list.ts';
 import { WAIT_MS } from './stage.ts';
 import { stalledIn } from './stalled.ts';
@@ -69,13 +69,16 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
     running: async (environment) => (await views.of(environment)).cachedList('running', runningIn),
     lastApproved: async (environment) =>
       (await (await views.of(environment)).cachedList('last', lastApprovedIn))[0],
-    // The change of the same application that was released before this one.
     async before({ environment, set }) {
       const view = await views.of(environment);
       const own = (await releaseOf(view, set)) ?? (await checkOf(view, set));
-      const earlier =
-        own && (await nearestOf(otherVersionsOf(view, own, { side: 'older', isReleased: true })));
-      return earlier && view.change(earlier.set);
+      if (own === undefined) return undefined;
+      for await (const version of otherVersionsOf(view, own, { side: 'older', isReleased: true })) {
+        const earlier = await view.change(version.set);
+        const undoneAt = earlier?.way.find(({ step }) => step === 'rolled-back')?.time;
+        if (undoneAt === undefined || (own.isRelease && own.time <= Date.parse(undoneAt))) return earlier;
+      }
+      return undefined;
     },
     statementOf: async ({ environment, set }) => (await checkOf(await views.of(environment), set))?.statement,
     detailOf: async ({ environment, set }) => detailOf(await views.of(environment), set),

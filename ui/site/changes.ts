@@ -118,7 +118,7 @@ export interface Changes {
   running(environment: string): Promise<readonly Change[]>;
   /** The change that was approved or released last. */
   lastApproved(environment: string): Promise<Change | undefined>;
-  /** The change of the same application that was released before this one. */
+  /** The change of the same application that was released before this one, and not rolled back by then. */
   before(change: Pick<Change, 'environment' | 'set'>): Promise<Change | undefined>;
   /** The statement of a change's latest check, from the ledger or from a record source. */
   statementOf(change: Pick<Change, 'environment' | 'set'>): Promise<Uint8Array | undefined>;

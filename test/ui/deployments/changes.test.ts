@@ -171,6 +171,21 @@ describe('a change in a protected environment', () => {
     );
   });
 
+  it('is compared with what runs after a rollback', async () => {
+    const [one, two, three] = [check('1', 5), check('2', 3), check('3', 1, PENDING)];
+    const { site } = await openWorld({
+      records: [
+        one,
+        started(one, 4.9),
+        two,
+        started(two, 2.9, one),
+        started(one, 2, two, 'rolled-back'),
+        three,
+      ],
+    });
+    expect(names([await site.changes.before(three)])).toEqual(['web 1']);
+  });
+
   it('is known from a snapshot, which leaves out the sets that ended long ago', async () => {
     const [old, one] = [check('0', 200), check('1', 150)];
     const about = { environment: 'production', cluster: {}, time: ago(1) };
