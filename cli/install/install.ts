@@ -133,6 +133,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     const isLocal = args.has('local') || (hasLocalServer(target) && !Object.keys(CHART_FLAGS).some(args.has));
     if (args.has('remove')) {
       refuseOtherCluster(target);
+      await confirmRemoval(target);
       const kept = await (isLocal ? removeLocal(target) : removeFromCluster(target));
       io.out(
         `removed the webhook and the server: nothing is protected now\nthe ledger and the keys stay in ${oneLine(kept)}\n`,
@@ -174,6 +175,18 @@ async function reach(args: Args, io: Io): Promise<Pick<Run, 'api' | 'uid'> | und
     hostOf(io).note(`the cluster is not examined, and the Project stays as it is: ${error.message}`);
     return undefined;
   }
+}
+
+/** Without a Project that names the cluster, only the current context chooses it. A person at a terminal is then asked first. */
+async function confirmRemoval({ pinned, api, io }: Pick<Run, 'pinned' | 'api' | 'io'>): Promise<void> {
+  io.out(`cluster: ${oneLine(api.server)}\n`);
+  if (pinned?.uid !== undefined || !io.inIsTerminal) return;
+  io.err('no countersign.yaml here names this cluster; end its protection? [y/N] ');
+  if (/^y(?:es)?$/i.test(((await io.stdinLine?.()) ?? '').trim())) return;
+  throw new UsageError(
+    'nothing was removed',
+    'answer y, or run this in the folder that has countersign.yaml',
+  );
 }
 
 function refuseOtherCluster({ pinned, uid, api }: Pick<Run, 'pinned' | 'uid' | 'api'>): void {

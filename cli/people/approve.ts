@@ -8,7 +8,13 @@ import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { hasServer } from '../server/find.ts';
-import { namesSigner, optionalProject, type SigningContext, signingContext } from './context.ts';
+import {
+  namesSigner,
+  optionalProject,
+  projectContext,
+  type SigningContext,
+  signingContext,
+} from './context.ts';
 import { idArgument, namedById } from './ids/find.ts';
 import { reportChange } from './ids/progress.ts';
 import { approveChange } from './ids/verdict.ts';
@@ -75,6 +81,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 /** A statement gets its second signature. Manifests or a record are shown as a set, which is approved if a key or login is given. */
 async function approveFiles(args: Args, io: Io): Promise<ExitCode> {
   const file = singleFile(args, 'approve', 'countersign approve PATH… --env NAME --key FILE');
+  // In the wrong folder an id looks like a file, so the missing Project is reported first.
+  projectContext(args, io);
   refuseFlags(args, ['yes', 'all', 'format'], 'files, which are signed only with --key or --login');
   const context = signingContext(args, io);
   if (file?.kind === 'statement')

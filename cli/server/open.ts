@@ -107,6 +107,9 @@ async function addressOf(settings: ServerSettings, { args, io }: CallerContext):
   if (url === undefined) return forwardedAddress(service, { settings, args, io });
   return {
     url: new URL(url),
-    hint: 'check the network, and server.url in the Project; countersign doctor shows whether the server runs',
+    hint:
+      new URL(url).hostname === '127.0.0.1'
+        ? 'server.url in the Project is on this machine: countersign install --local starts that server'
+        : 'check the network, and server.url in the Project; countersign doctor shows whether the server runs',
   };
 }

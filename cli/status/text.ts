@@ -15,12 +15,16 @@ import { driftEntries, gapEntries } from './drift.ts';
 const COLOURS = { good: GREEN, waiting: YELLOW, warning: YELLOW, failing: RED, unknown: DIM } as const;
 const [MOST_ROWS, MOST_RUNNING] = [5, 12];
 
-export function statusText(summary: OverviewWithOrganisation, paint: Paint): string {
+/** @param hasServer whether the Project names a server, to which `deploy` sends changes */
+export function statusText(summary: OverviewWithOrganisation, paint: Paint, hasServer: boolean): string {
   const { headline, attention, environments, health } = summary;
   const blocks: readonly Block[] = [
     [
       headline,
-      [...attention.map(({ state, text }): Entry => [state, text, COLOURS[state]]), ...firstSteps(summary)],
+      [
+        ...attention.map(({ state, text }): Entry => [state, text, COLOURS[state]]),
+        ...firstSteps(summary, hasServer),
+      ],
     ],
     ...environments.map((one): Block => [one.name, environmentEntries(one, summary)]),
     ...denialsOf(summary),
@@ -37,14 +41,18 @@ export function statusText(summary: OverviewWithOrganisation, paint: Paint): str
 }
 
 /** Commands to get started with. Empty once there are decisions, or if the overview is incomplete. */
-function firstSteps({ hasDecisions, incomplete, environments }: OverviewWithOrganisation): readonly Entry[] {
+function firstSteps(
+  { hasDecisions, incomplete, environments }: OverviewWithOrganisation,
+  hasServer: boolean,
+): readonly Entry[] {
   if (hasDecisions || incomplete.length > 0) return [];
+  if (hasServer) return [['deploy', 'countersign deploy PATH…']];
   const record: Entry = ['record', 'countersign check . --env NAME --record record.json --key KEY'];
   if (environments.length > 0) return [record];
   return [
     ['set up', 'countersign init'],
     record,
-    ['elsewhere', 'countersign status --project FILE, or --state DIR'],
+    ['elsewhere', 'go to the folder of countersign.yaml, or add --project FILE or --state DIR'],
     ['example', 'countersign demo'],
   ];
 }

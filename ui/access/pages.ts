@@ -40,9 +40,9 @@ function oneTimePart({ oneTime }: LoginMethods): Part {
   return section(
     'View from this machine',
     'The one-time address shows every environment, but it cannot approve.',
-    html`<div class="stack"><p>Open the address that <code>countersign serve</code> printed after <code>open once</code>. It works once, within an hour.</p>${
+    html`<div class="stack"><p>Open the address that <code>countersign serve</code> printed after <code>open once</code>, or <code>countersign install --local</code> after <code>web UI</code>. It works once, within an hour.</p>${
       oneTime === 'printed'
-        ? html`<form method="post" action="${ACCESS_PATHS.oneTime}"><button>Print a new address in the terminal</button></form>`
+        ? html`<form method="post" action="${ACCESS_PATHS.oneTime}"><button>Print a new address in the terminal</button></form><p>After <code>countersign install</code>, the new address is in the server's log.</p>`
         : html`<p>Start <code>countersign serve</code> again for a new address.</p>`
     }</div>`,
   );

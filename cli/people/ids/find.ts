@@ -37,14 +37,31 @@ export interface NamedStatement extends EnvironmentContent {
   readonly statement: AnySignedStatement;
 }
 
+/** About as long as an id, with at most two wrong letters. */
+const isMistypedId = (text: string): boolean =>
+  /^[0-9a-z]{11,13}$/i.test(text) && text.replace(/[0-9a-f]/gi, '').length <= 2;
+
 /**
- * The digits of the first argument if it is an id. An existing path is never an id.
- * @throws {UsageError} if the id is too short
+ * The digits of the first argument if it is an id. Without a server, an existing path is never an id.
+ * @throws {UsageError} if the id is too short, or is also a path or mistyped
  */
 export function idArgument({ found, args }: ProjectContext): string | undefined {
   const [text = ''] = args.positionals;
   const digits = /^(?:sha256:)?([0-9a-f]{1,64})$/i.exec(text)?.[1]?.toLowerCase();
-  if (digits === undefined || existsSync(text)) return undefined;
+  if (existsSync(text)) {
+    if (digits === undefined || digits.length < ID_DIGITS || !hasServer(found.project)) return undefined;
+    throw new UsageError(
+      `${text} may be an id, but a file or folder here has that name too`,
+      `write sha256:${digits} for the id, or ./${text} for the path`,
+    );
+  }
+  if (digits === undefined) {
+    if (!isMistypedId(text) || !hasServer(found.project)) return undefined;
+    throw new UsageError(
+      `${JSON.stringify(text)} is neither a path nor an id: an id has only the digits 0 to 9 and a to f`,
+      'countersign approve lists what waits for you, with the ids',
+    );
+  }
   if (!hasServer(found.project)) {
     if (digits.length < ID_DIGITS || args.has('env')) return undefined;
     throw new UsageError(

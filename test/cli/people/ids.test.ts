@@ -173,7 +173,7 @@ describe('approve with an id', () => {
     });
   });
 
-  it('takes an existing path before an id, and never signs a path with a default key', async () => {
+  it('refuses an id that is also a path, and never signs a path with a default key', async () => {
     const id = await ask('path', { path: '1' });
     const before = await stored();
     mkdirSync(id);
@@ -182,15 +182,25 @@ describe('approve with an id', () => {
       '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"shop"}}',
     );
     const outcomes = [
-      await run('bob', `approve ${id} --env production`),
-      await run('bob', `approve ${id} --env production --yes`),
+      await run('carol', `approve ${id} --env production --key carol/.ssh/id_ed25519`),
+      await run('bob', `approve sha256:${id}`, 'n\n'),
+      await run('bob', `approve ./${id} --env production`),
+      await run('bob', `approve ./${id} --env production --yes`),
     ];
     rmSync(id, { recursive: true });
     expect(outcomes.map(({ exit, err }) => `${exit} ${err.split('\n')[0]}`)).toEqual([
+      `2 countersign: ${id} may be an id, but a file or folder here has that name too`,
+      `2 approve change ${id} of alice for production as bob? [y/N] `,
       '0 note: nothing is signed without --key or --login',
       '2 countersign: --yes has no effect on files, which are signed only with --key or --login',
     ]);
     expect(await stored()).toBe(before);
+  });
+
+  it('names a mistyped id, also with --yes', async () => {
+    const { exit, err } = await run('bob', 'approve 48d429d82e3x --yes');
+    expect(exit).toBe(2);
+    expect(err).toContain('"48d429d82e3x" is neither a path nor an id');
   });
 
   it('finds the environment and the role of each person, also with --key', async () => {
