@@ -11,7 +11,7 @@ import { normalFormOf } from '../../engine/record/normal.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { objectOf } from '../../engine/record/set.ts';
 import { storedInputsOrReason } from '../../reports/explain/stored_inputs.ts';
-import { credentialsIn, type YamlLine, yamlLinesOf } from '../../reports/html/yaml/index.ts';
+import { amountOf, credentialsIn, type YamlLine, yamlLinesOf } from '../../reports/html/yaml/index.ts';
 
 /** One side of a diff: a recorded set, and the normal forms of its objects if a change bundle or a request has them. */
 export interface Side {
@@ -64,22 +64,3 @@ const withKeys = (secret: Readonly<Record<string, unknown>>): unknown =>
         : [key, value],
     ),
   );
-
-const AMOUNTS: ReadonlySet<string | undefined> = new Set([
-  'limits',
-  'requests',
-  'hard',
-  'default',
-  'max',
-  'min',
-]);
-const UNITS = ['Ki', 'Mi', 'Gi', 'Ti'];
-
-/** The usual spelling of a quantity, because the normal form writes `128Mi` as `134217728` and `500m` as `500e-3`. */
-function amountOf(steps: readonly string[], value: unknown): string | undefined {
-  if (!AMOUNTS.has(steps.at(-2)) || typeof value !== 'string') return undefined;
-  if (/^\d+e-3$/.test(value)) return value.replace('e-3', 'm');
-  const bytes = /^[1-9]\d{3,14}$/.test(value) ? Number(value) : Number.NaN;
-  const power = UNITS.findLastIndex((_, index) => bytes % 1024 ** (index + 1) === 0);
-  return power < 0 ? undefined : `${bytes / 1024 ** (power + 1)}${UNITS[power]}`;
-}

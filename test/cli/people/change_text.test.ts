@@ -33,6 +33,11 @@ describe('the difference between a change and what runs', () => {
     ]);
   });
 
+  it('spells a quantity as people write it', () => {
+    const change = setOf({ [ID]: { limits: { cpu: '500e-3' } } });
+    expect(differenceText(change, undefined).split('\n')[2]).toBe('  +   cpu: "500e-3"  # 500m');
+  });
+
   it('cuts only a long new object, and then names the command that shows all', () => {
     const change = setOf({ [ID]: { ...MANY, privileged: true } });
     const end = (text: string): readonly string[] => text.trimEnd().split('\n').slice(-3);
