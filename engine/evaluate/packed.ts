@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Packs an evaluator into plain values that can be sent to a worker thread, and opens the same evaluator there.
 
+import { isDeepStrictEqual } from 'node:util';
 import { keepNumberText, parseJson } from '../../base/json/parse.ts';
 import type { Project } from '../config/project.ts';
 import { EngineError } from '../error.ts';
@@ -39,6 +40,29 @@ export function packEnvironmentRules(rules: EnvironmentRules): PackedRules {
   return { ...rules, policies: rules.policies.map(packPolicy) };
 }
 
+type OpenPolicy = (packed: PackedPolicy, builtins: BuiltinServer) => Policy;
+
+/**
+ * Each signed statement gives a server new rules with the same policies, and loading those again would delay the change that it releases.
+ * Each call of the result begins a load, which takes over the unchanged policies of the load before.
+ */
+export function reusingPolicies(open: OpenPolicy = openPolicy): () => OpenPolicy {
+  let latest: { readonly packed: PackedPolicy; readonly policy: Policy }[] = [];
+  return () => {
+    const earlier = latest;
+    latest = [];
+    return (packed, builtins) => {
+      // A policy that reads the inventory has got more data since it was loaded.
+      if (inventoryReadOf(packed.parts) !== undefined) return open(packed, builtins);
+      const index = earlier.findIndex((one) => isDeepStrictEqual(one.packed, packed));
+      const [same] = index < 0 ? [] : earlier.splice(index, 1);
+      const policy = same?.policy ?? open(packed, builtins);
+      latest.push({ packed, policy });
+      return policy;
+    };
+  };
+}
+
 /**
  * Loads every policy and opens the evaluator.
  * @param open loads one policy
@@ -47,7 +71,7 @@ export function packEnvironmentRules(rules: EnvironmentRules): PackedRules {
 export function openPackedEvaluator(
   parts: PackedEvaluator,
   builtins: BuiltinServer,
-  open: (packed: PackedPolicy, builtins: BuiltinServer) => Policy = openPolicy,
+  open: OpenPolicy = openPolicy,
 ): Evaluator {
   const shared = new Map<string, Policy>();
   // Each loaded policy that reads the inventory holds a copy of it, so environments share such a policy.
@@ -72,8 +96,8 @@ export function openPackedEvaluator(
  * Loads every policy of an environment, and returns the rules instead of an evaluator (`openPackedEvaluator`).
  * @throws {EngineError} POLICY_BUILTIN | POLICY_MODULE | POLICY_DATA
  */
-export function openRules(rules: PackedRules, builtins: BuiltinServer): EnvironmentRules {
-  return { ...rules, policies: rules.policies.map((policy) => openPolicy(policy, builtins)) };
+export function openRules(rules: PackedRules, builtins: BuiltinServer, open: OpenPolicy): EnvironmentRules {
+  return { ...rules, policies: rules.policies.map((policy) => open(policy, builtins)) };
 }
 
 export function packPolicy({ parts, reference: { digest } }: Policy): PackedPolicy {

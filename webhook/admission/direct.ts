@@ -7,6 +7,7 @@ import {
   openPolicy,
   type PackedEvaluator,
   type PackedPolicy,
+  reusingPolicies,
   withRegoLimits,
 } from '../../engine/evaluate/packed.ts';
 import { EngineError, type Evaluator } from '../../engine/index.ts';
@@ -63,6 +64,7 @@ export function openDirectEvaluator(engine: EngineIdentity): DirectEvaluator {
   let evaluator: Evaluator | undefined;
   /** The compiled policies from which `evaluator` was opened. */
   let opened: PackedEvaluator | undefined;
+  const beginLoad = reusingPolicies(openBounded);
   const endOfTurn = openTurns();
   return {
     evaluate: async (body, facts) => {
@@ -88,7 +90,7 @@ export function openDirectEvaluator(engine: EngineIdentity): DirectEvaluator {
       if (evaluator !== undefined && isDeepStrictEqual(parts, opened)) return;
       // If opening throws, the old policies must not stay in use here. The worker threads then evaluate everything.
       evaluator = undefined;
-      evaluator = withoutSlow(openPackedEvaluator(parts, NO_BUILTINS, openBounded), openSlowKinds());
+      evaluator = withoutSlow(openPackedEvaluator(parts, NO_BUILTINS, beginLoad()), openSlowKinds());
       opened = parts;
     },
   };

@@ -2,7 +2,7 @@
 // A worker thread of the admission pool (threads.ts). It loads the policies that it is sent, and evaluates admissions in the order in which
 // they arrive.
 import { parentPort, workerData } from 'node:worker_threads';
-import { openPackedEvaluator, type PackedEvaluator } from '../../engine/evaluate/packed.ts';
+import { openPackedEvaluator, type PackedEvaluator, reusingPolicies } from '../../engine/evaluate/packed.ts';
 import type { Evaluator } from '../../engine/index.ts';
 import type { EngineIdentity } from '../../engine/record/statement.ts';
 import { openRegoBuiltins } from '../../engine/toolchain/builtins.ts';
@@ -48,6 +48,7 @@ const HOLD_BYTES = 16 * 1024;
 
 const { toolchain, engine }: EvaluationThreadData = workerData;
 const builtins = openRegoBuiltins(toolchain);
+const beginLoad = reusingPolicies();
 let evaluator: Evaluator | undefined;
 
 parentPort?.on('message', (message: ToEvaluationThread) => {
@@ -58,7 +59,7 @@ parentPort?.on('message', (message: ToEvaluationThread) => {
 function use(parts: PackedEvaluator): void {
   // If the new evaluator cannot be opened, the old one stays in use, and the pool decides what to do.
   try {
-    evaluator = openPackedEvaluator(parts, builtins);
+    evaluator = openPackedEvaluator(parts, builtins, beginLoad());
     reply({ opened: true });
   } catch (error) {
     reply({ refused: packError(error) });

@@ -4,6 +4,7 @@
 // the same defaults when its change bundle arrives. Prepared objects are cached, because successive sets share most of them.
 // An `ApprovedSet` is any published set with the result of its verification. It may be invalid (`refusal`), or still lack approvals.
 
+import { hash } from 'node:crypto';
 import type { Environment } from '../../engine/config/project.ts';
 import type { Approvals, ApprovedObject, ApprovedSet } from '../../engine/delivery/bundle/set.ts';
 import { type Catalogue, catalogueOf } from '../../engine/delivery/catalogue.ts';
@@ -21,6 +22,12 @@ export interface Catalogues {
    * Rejects with {EngineError} TOOLCHAIN_*
    */
   use(approvals: Approvals, environments: readonly Environment[]): Promise<void>;
+  /**
+   * Prepares the objects of a change that waits for approvals, so that its release need not wait for that. Nothing can be admitted by them.
+   * Resolves with the function that forgets them.
+   * Rejects with {EngineError} TOOLCHAIN_*
+   */
+  anticipate(objects: readonly Uint8Array[], environment: Environment): Promise<() => void>;
 }
 
 /** The objects of one set with their defaults, by id. */
@@ -33,12 +40,17 @@ interface PreparedCache {
   readonly shared: Map<string, ExpectedObject>;
 }
 
+const keyOf = (json: Uint8Array, kubernetes: string | undefined): string =>
+  `${hash('sha256', json)} ${kubernetes}`;
+
 const EMPTY = catalogueOf([], [], new Map());
 
 export function openCatalogues(toolchain: string): Catalogues {
   const catalogues = new Map<string, Catalogue>();
   let isPreparing = false;
   const caches = new Map<string, PreparedCache>();
+  /** The prepared objects of each waiting change, by `keyOf`. */
+  const waiting = new Set<PreparedObjects>();
 
   /** Puts the sets that need no preparation into use at once. Returns a function that prepares and adds the others. */
   function useIn({ name, kubernetes }: Environment, approvals: Approvals): () => Promise<void> {
@@ -63,7 +75,7 @@ export function openCatalogues(toolchain: string): Catalogues {
     if (before !== undefined) catalogues.set(name, catalogueOf(sets.filter(isReady), orders, before.sets));
     return async () => {
       for (const set of sets)
-        if (!isReady(set)) cache.sets.set(set.digest, await prepare(set, cache, toolchain));
+        if (!isReady(set)) cache.sets.set(set.digest, await prepare(set, cache, [...waiting], toolchain));
       evictUnused(sets, cache);
       caches.set(name, cache);
       catalogues.set(name, catalogueOf(sets, orders, cache.sets));
@@ -78,6 +90,15 @@ export function openCatalogues(toolchain: string): Catalogues {
       for (const finish of environments.map((environment) => useIn(environment, approvals))) await finish();
       isPreparing = false;
     },
+    async anticipate(objects, { kubernetes }) {
+      const prepared = new Map<string, ExpectedObject>();
+      // Each object is prepared alone, so that none depends on a definition in this change.
+      for (const json of objects)
+        for (const plain of await expectObjects([json], { toolchain, kubernetes }))
+          prepared.set(keyOf(json, kubernetes), new PackedObject(plain));
+      waiting.add(prepared);
+      return () => void waiting.delete(prepared);
+    },
   };
 }
 
@@ -88,18 +109,26 @@ export function openCatalogues(toolchain: string): Catalogues {
 async function prepare(
   { objects }: ApprovedSet,
   { kubernetes, shared }: PreparedCache,
+  waiting: readonly PreparedObjects[],
   toolchain: string,
 ): Promise<PreparedObjects> {
   const definitions = [...objects.keys()].filter(isDefinitionId);
   // The API groups of the set's CRDs. The name of a CRD is `<plural>.<group>`.
   const groups = new Set(definitions.map((id) => splitObjectId(id).name.replace(/^[^.]*\./, '')));
+  const anticipated = ({ json }: ApprovedObject): ExpectedObject | undefined => {
+    const key = waiting.length === 0 ? '' : keyOf(json, kubernetes);
+    return waiting.find((one) => one.has(key))?.get(key);
+  };
   const prepared = new Map<string, ExpectedObject>();
   const fresh: (readonly [string, ApprovedObject])[] = [];
   for (const [id, object] of objects) {
-    const known =
-      isDefinitionId(id) || groups.has(splitObjectId(id).group) ? undefined : shared.get(object.digest);
+    const isShared = !isDefinitionId(id) && !groups.has(splitObjectId(id).group);
+    const known = isShared ? (shared.get(object.digest) ?? anticipated(object)) : undefined;
     if (known === undefined) fresh.push([id, object]);
-    else prepared.set(id, known);
+    else {
+      shared.set(object.digest, known);
+      prepared.set(id, known);
+    }
   }
   const made = await expectObjects(
     fresh.map(([, { json }]) => json),

@@ -12,6 +12,7 @@ import { waitAtMost } from '../../base/async.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ChangeFiles } from '../../engine/delivery/bundle/index.ts';
 import type { ApprovedSet, Refusal } from '../../engine/delivery/bundle/set.ts';
+import type { UnreadableResource } from '../../engine/delivery/drift/predicates.ts';
 import type { Connection } from '../../kube/index.ts';
 import { besideLedger } from '../../project/changes/stores/index.ts';
 import type { Host, Notifier } from '../../project/host.ts';
@@ -26,7 +27,7 @@ import type { Log } from '../observability/log.ts';
 import type { Registration, RegistrationSettings } from '../registration/registration.ts';
 import { describeAges } from './ages.ts';
 import { logArrivals } from './arrivals.ts';
-import { openCatalogues } from './catalogues.ts';
+import { type Catalogues, openCatalogues } from './catalogues.ts';
 import { type DeliveryController, type OpenLedger, startDeliveryController } from './controller.ts';
 import { checkAdmissionDelivery, uncheckedApprovalsWarning } from './deliver.ts';
 import {
@@ -55,9 +56,12 @@ export interface Deliveries {
   readonly readTimelines: DeliveryController['readTimelines'];
   /** Reads only the record source beside the ledger, so that a slow registry delays no release. */
   readOwnSource(): Promise<void>;
+  readonly anticipate: Catalogues['anticipate'];
   readonly compareAfter: DeliveryController['compareAfter'];
   /** Why no new set may start in a protected environment: a record source has failed for too long. */
   staleSource(): Refusal | undefined;
+  /** The resources of an environment that the server may not read back. */
+  unreadable(environment: string): readonly UnreadableResource[];
   /**
    * Starts to maintain the timelines, and waits up to 30 seconds for their first read. `onStatements` is called when `published` changes.
    */
@@ -194,8 +198,10 @@ export function openDeliveries(
     readTimelines: async () => controller?.readTimelines(),
     readOwnSource: () => sources.catchUp(besideLedger(settings.ledger).at),
     heldSets: (environment) => controller?.heldSets(environment),
+    anticipate: catalogues.anticipate,
     compareAfter: (gap) => controller?.compareAfter(gap),
     staleSource: () => controller && sources.stale(),
+    unreadable: (environment) => new Map(controller?.unreadable()).get(environment) ?? [],
     async deliver(body, placement) {
       const current = protection;
       if (current === undefined || !needsBody) return undefined;

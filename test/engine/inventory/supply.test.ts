@@ -5,7 +5,12 @@ import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { Evaluation } from '../../../engine/evaluate/change.ts';
 import { statementFor } from '../../../engine/evaluate/conclude.ts';
 import { type Change, type EnvironmentRules, openEvaluator } from '../../../engine/evaluate/index.ts';
-import { openPackedEvaluator, packEnvironmentRules } from '../../../engine/evaluate/packed.ts';
+import {
+  openPackedEvaluator,
+  packEnvironmentRules,
+  packPolicy,
+  reusingPolicies,
+} from '../../../engine/evaluate/packed.ts';
 import { type InventoryState, inventoryKey, openFeed, STATE_KEY } from '../../../engine/inventory/index.ts';
 import { type CompiledPolicy, compilePolicy, loadPolicy, type Policy } from '../../../engine/policy/index.ts';
 import { inventoryKindsIn } from '../../../engine/policy/reads/inventory.ts';
@@ -137,6 +142,19 @@ describe('the environments of a Project', () => {
 });
 
 describe('other policies', () => {
+  it('are taken over by the next load, unless they have changed or read the inventory', () => {
+    const open = jest.fn(() => other);
+    const beginLoad = reusingPolicies(open);
+    const builtins = { prepare: () => undefined, begin: () => undefined, call: limitPassed };
+    const [plain, reading] = [packPolicy(other), packPolicy(reader())];
+    const loads = [plain, { ...plain }, { ...plain, data: '{"a":1}' }, plain, reading, reading];
+    const opened = loads.map((packed) => {
+      beginLoad()(packed, builtins);
+      return open.mock.calls.length;
+    });
+    expect(opened).toEqual([1, 1, 2, 3, 4, 5]);
+  });
+
   it('are evaluated and recorded as if there were no inventory, even if it is too old', () => {
     const evaluation = evaluated({ policies: [other], inventory: cluster(aged(1e9)).inventory });
     expect([said(evaluation), evaluation.inventory, evaluation.storedInputs?.().because]).toEqual([

@@ -223,6 +223,23 @@ describe('a set in force', () => {
     await preparing;
   });
 
+  it('is prepared in the same way while it waits, and is in no catalogue before its release', async () => {
+    const set = await (await openWorld()).publish([web(), config('settings')]);
+    const open = () => openCatalogues(findInstallation().toolchain);
+    const [early, late] = [open(), open()];
+    const forget = await early.anticipate(
+      [...set.objects.values()].map(({ json }) => json),
+      PRODUCTION,
+    );
+    expect(early.of('production').sets).toEqual([]);
+    await Promise.all([early, late].map((one) => one.use({ sets: [set], orders: [] }, [PRODUCTION])));
+    forget();
+    const [first, second] = [early, late].map((one) =>
+      [...set.objects.keys()].map((id) => one.of('production').expected(set, id)?.defaulted),
+    );
+    expect([first, first?.includes(undefined)]).toEqual([second, false]);
+  });
+
   it('stays in force under a second valid record when the first is removed', async () => {
     const world = await openWorld();
     const first = await world.deploy([web()]);

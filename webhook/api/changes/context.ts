@@ -24,7 +24,14 @@ export interface ChangesOptions {
   readonly settings: () => CheckServerSettings | undefined;
   readonly deliveries: Pick<
     Deliveries,
-    'published' | 'sets' | 'filesOf' | 'heldSets' | 'timelineOf' | 'readTimelines' | 'readOwnSource'
+    | 'published'
+    | 'sets'
+    | 'filesOf'
+    | 'heldSets'
+    | 'timelineOf'
+    | 'readTimelines'
+    | 'readOwnSource'
+    | 'anticipate'
   >;
   /** Puts the statements that the record sources hold into force. */
   readonly useStatements: () => Promise<void>;

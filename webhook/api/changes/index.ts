@@ -3,17 +3,19 @@
 // - endpoint.ts identifies the caller and reads the body. routes.ts answers each route.
 // - checks.ts checks and records a change, through `../check`. statements.ts stores what people sign, and rollbacks.
 // - store.ts keeps the requests, and replicas.ts makes all replicas read them. context.ts has the parts that they share.
+// - warming.ts does the slow parts of a release while the change still waits.
 // engine/delivery/request computes the state of a change.
 import { EventEmitter } from 'node:events';
 import { repeat, sharedRuns } from '../../../base/async.ts';
 import { failureOf } from '../../../base/error.ts';
 import { statusOf } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary, SetContent } from '../../../engine/delivery/request/view.ts';
-import { askedBefore, evaluateAgain, release } from './checks.ts';
+import { askedBefore, release } from './checks.ts';
 import { type ChangesContext, type ChangesOptions, environmentsOf, factsOf, summaryOf } from './context.ts';
 import { openReplicas } from './replicas.ts';
 import { type ChangeRoutes, openRoutes } from './routes.ts';
 import { openRequestStore } from './store.ts';
+import { openWarming } from './warming.ts';
 
 export { isChangesPath, openChangesEndpoint } from './endpoint.ts';
 
@@ -70,23 +72,14 @@ export function openChanges(options: ChangesOptions): ChangesService {
         if (change?.deniedBy === 'approvals' && statusOf(change, facts).isDue)
           await release(change, context).catch(failed);
   });
-  // The last approval may reach any replica. Its thread for checks must not first have to start and load the rules then.
-  let warmed: string | undefined;
-  async function warm(): Promise<void> {
-    const newest = store.changes().find(({ deniedBy }) => deniedBy === 'approvals');
-    if (newest === undefined || newest.decision === warmed) return;
-    const facts = known().find(({ environment }) => environment.name === newest.environment);
-    if (facts === undefined) return;
-    warmed = newest.decision;
-    if (statusOf(newest, facts).state === 'waiting') await evaluateAgain(newest, context);
-  }
+  const warm = openWarming(context);
   let isRead = false;
   const stop = repeat(0, async () => {
     try {
       if (isNeeded() && !isRead) await replicas.catchUp();
       isRead = isNeeded();
       await sweep();
-      await warm();
+      await warm(known());
     } catch (error) {
       failed(error);
     }

@@ -4,7 +4,7 @@
 import { workerData } from 'node:worker_threads';
 import { serveCalls } from '../../../base/threads/thread.ts';
 import type { EnvironmentRules } from '../../../engine/evaluate/index.ts';
-import { openRules } from '../../../engine/evaluate/packed.ts';
+import { openRules, reusingPolicies } from '../../../engine/evaluate/packed.ts';
 import type { EngineIdentity } from '../../../engine/record/statement.ts';
 import { openRegoBuiltins } from '../../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
@@ -29,6 +29,8 @@ export interface SetToCheck {
 const { toolchain, engine }: CheckThreadData = workerData;
 const builtins = openRegoBuiltins(toolchain);
 const reader = openYamlReader(toolchain);
+const beginLoad = reusingPolicies();
+let open = beginLoad();
 let policies: CheckPolicies | undefined;
 let ruleSets = new Map<string, EnvironmentRules>();
 
@@ -37,6 +39,7 @@ serveCalls<SetToCheck, CheckResult>(
     if (set.policies !== undefined) {
       policies = set.policies;
       ruleSets = new Map();
+      open = beginLoad();
     }
     return check(set);
   },
@@ -47,7 +50,7 @@ function check({ body, facts }: SetToCheck): Promise<CheckResult> {
   const environment = policies?.environments.get(facts.environment);
   if (policies === undefined || environment === undefined)
     throw new WebhookError('REQUEST_ENVIRONMENT', 'the environment is not there any more');
-  const rules = ruleSets.get(facts.environment) ?? openRules(environment.rules, builtins);
+  const rules = ruleSets.get(facts.environment) ?? openRules(environment.rules, builtins, open);
   ruleSets.set(facts.environment, rules);
   return checkSet(body, { rules, environment, customKinds: policies.customKinds, engine, reader }, facts);
 }
