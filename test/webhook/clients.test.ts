@@ -114,11 +114,15 @@ it('the warnings for jobs give details only to a verified caller', () => {
   const warnings = jobWarnings(
     () => 'a syntax error',
     () => ({ message: 'no new set starts' }),
+    () => [{ group: 'shop.example', resource: 'caches', namespace: 'shop' }],
   );
   const open =
     'the server cannot load its newest Project and uses an earlier one, so a namespace that only the newest protects is open';
   expect([warnings(true), warnings(false)]).toEqual([
     [`${open}: a syntax error`, 'no new set starts'],
     [open],
+  ]);
+  expect(warnings(true, 'production').slice(2)).toEqual([
+    'the server cannot read caches.shop.example, so it confirms no change that has them: run countersign install again, or grant the right that countersign doctor prints',
   ]);
 });

@@ -166,6 +166,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     renew: registration.certify,
     clients: settings.clients,
     staleSource: deliveries.staleSource,
+    unreadable: deliveries.unreadable,
     tls: { key: certificate.key, cert: certificate.cert, caCert: certificate.caCert },
     onCertificate: (tls) => {
       latest.tls = tls;

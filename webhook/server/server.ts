@@ -45,6 +45,8 @@ export interface ServerOptions extends AdmissionSteps {
   readonly clients?: (() => ClientTrust) | undefined;
   /** Why no new set may start, for the answers to jobs. */
   readonly staleSource?: () => Refusal | undefined;
+  /** The resources of an environment that cannot be read back, for the answers to callers who wait. */
+  readonly unreadable?: Parameters<typeof jobWarnings>[2];
   /** Reloads the policies at intervals. If a reload fails, the previous policies remain in use. */
   readonly refresh?: {
     readonly intervalMs: number;
@@ -124,7 +126,11 @@ export async function startServer(options: ServerOptions): Promise<WebhookServer
   let refreshFailure = o.refresh?.firstFailure;
   // Only a server that has loaded a Project has rules for callers.
   const projectFailure = (): string | undefined => o.checks?.callerRules() && refreshFailure;
-  const warnings = jobWarnings(projectFailure, () => o.staleSource?.());
+  const warnings = jobWarnings(
+    projectFailure,
+    () => o.staleSource?.(),
+    (name) => o.unreadable?.(name) ?? [],
+  );
   gauges.publish(
     'project_load_failed',
     () => o.checks?.callerRules() && Number(refreshFailure !== undefined),

@@ -87,7 +87,7 @@ export function openAppliedEndpoint({
         kind: 'AppliedAnswer',
         cluster: { uid },
         records,
-        ...warningsField(warnings(true)),
+        ...warningsField(warnings(true, environment)),
       };
       sendJson(response, 200, JSON.stringify(answer));
     } finally {
