@@ -16,6 +16,8 @@ export interface Provider {
   readonly jwksUri: string;
   /** Whether a client secret goes into the form, because the provider does not accept HTTP Basic. */
   readonly takesSecretInForm?: true;
+  /** Whether it offers the scope `groups`. Such a provider names groups only to a login that asks for it. */
+  readonly hasGroupsScope?: true;
   readonly rules: NetworkRules;
 }
 
@@ -57,6 +59,7 @@ export async function findProvider(settings: ProviderSettings): Promise<Provider
     rules,
     ...(deviceEndpoint === undefined ? {} : { deviceEndpoint }),
     ...(isPostOnly && { takesSecretInForm: true }),
+    ...(textsAt(value, 'scopes_supported').includes('groups') && { hasGroupsScope: true }),
   };
 }
 

@@ -77,6 +77,21 @@ export async function withLogin(settings: Settings, url: string, clientId: strin
   return { ...added.settings, login: { issuer: added.name, uses, environments: ['*'] } };
 }
 
+/** Asks for the scope `groups` when the first group of a provider gets a role, if the provider offers it. @throws {AttestError} LOGIN_* */
+export async function withGroupsScope(settings: Settings): Promise<Settings> {
+  const { login, issuers = [] } = settings;
+  const stated = issuers.find(({ name }) => name === login?.issuer);
+  if (login === undefined || stated === undefined || (login.groups ?? login.scopes) !== undefined)
+    return settings;
+  const { discovery } = login;
+  const provider = await findProvider({
+    issuer: stated.issuer,
+    clientId: stated.audience,
+    ...(discovery && { discovery }),
+  });
+  return provider.hasGroupsScope ? { ...settings, login: { ...login, scopes: ['groups'] } } : settings;
+}
+
 const withoutSlash = (url: string): string => url.replace(/\/$/, '');
 
 /** The issuer as its provider writes it. Issuers are compared exactly, and some end with a slash. */

@@ -8,7 +8,7 @@ import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { callerIn } from './caller.ts';
 import { place } from './environment.ts';
-import { withJobs, withLogin } from './issuers.ts';
+import { withGroupsScope, withJobs, withLogin } from './issuers.ts';
 import type { Member } from './members.ts';
 import { type Roster, rosterOf, withPerson } from './people.ts';
 import { type Holders, type Roles, type Settings, withRoles } from './roles.ts';
@@ -34,7 +34,10 @@ export async function plan(
   const { login, isRefresh } = wanted;
   const members = [...wanted.approvers, ...wanted.deployers];
   refuseMisplaced(stated, wanted);
-  const start = login === undefined ? stated : await withLogin(stated, login.url, login.clientId);
+  const withProvider = login === undefined ? stated : await withLogin(stated, login.url, login.clientId);
+  const start = members.some(({ kind }) => kind === 'group')
+    ? await withGroupsScope(withProvider)
+    : withProvider;
   const roster = await rosterOf(start.people ?? [], members, { isRefresh, io });
   const approvers = holdersOf(wanted.approvers, roster, start);
   const { settings, deployers } = deployersOf(

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Project's login, for the command line, the server and the web UI: the client secret, and the provider's public keys. The keys are
 // in a file of the Project, or else the server fetches them and vouches for the key of each signature.
+
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AttestError } from '../../attest/error.ts';
 import { discoverKeys, isLogin, loginEvidence, signVoucher, verifyLogin } from '../../attest/login/index.ts';
 import type { Signer } from '../../attest/sign/index.ts';
@@ -91,10 +93,17 @@ export async function vouchForLogin(
   if ((await verifyLoginFile(bytes, project, now)).ok) return text;
   // A token is verified as of its own time, which must not decide how old the fetched keys may be.
   const published = publishedKeyring(project, issuer);
-  const verdict = await verifyLoginFile(bytes, project, now, {
-    keyOf: (keyId) => published.keyOf(keyId, now),
-  });
-  const found = verdict.ok ? await published.keyOf(verdict.token.keyId, now) : undefined;
+  let asked = now;
+  const keyOf = async (keyId: string): ReturnType<Keyring['keyOf']> => {
+    const known = await published.keyOf(keyId, asked);
+    if (known !== undefined || asked !== now) return known;
+    // The keys may have been fetched a moment before the provider changed them, and the signer should not have to sign again.
+    await sleep(REFETCH_MS);
+    asked = new Date(now.getTime() + REFETCH_MS);
+    return published.keyOf(keyId, asked);
+  };
+  const verdict = await verifyLoginFile(bytes, project, now, { keyOf });
+  const found = verdict.ok ? await keyOf(verdict.token.keyId) : undefined;
   if (!verdict.ok || found === undefined)
     throw new AttestError(
       'LOGIN_REFUSED',
