@@ -4,6 +4,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { MIB } from '../../base/units.ts';
+import { serversOf } from '../../engine/config/server.ts';
 import { ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import type { Host } from '../../project/host.ts';
 import { failureEvent, type Log } from '../../webhook/observability/log.ts';
@@ -105,8 +106,10 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
   });
   for (const subject of missed) tell(subject);
   const { url } = siteAddressOf(exposure, thread.port);
-  // Makes the webhook's denials link to their decision's page. A loopback link is left out if the webhook serves other machines.
-  if (!exposure.isLocal || isLoopbackHost(settings.webhookHost))
+  // Makes the webhook's denials link to their decision's page. A loopback link is left out if the webhook serves other machines,
+  // or runs in a pod.
+  const isInPod = serversOf(settings.found?.project ?? {}).some(({ service }) => service !== undefined);
+  if (!exposure.isLocal || (isLoopbackHost(settings.webhookHost) && !isInPod))
     inside.linkTo(
       (id) => url + ADDRESSES.decision(id),
       (environment, set) => url + ADDRESSES.change(environment, set.slice(0, ID_DIGITS)),
