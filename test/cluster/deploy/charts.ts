@@ -67,7 +67,11 @@ async function killAt(scene: Scene, flags: string, secret: string): Promise<void
     const running = scene.start(`countersign deploy ${flags}`);
     await scene.approve(running);
     await printed(running, /applying it/);
-    await waitFor(secret, () => scene.stored(`secrets/${secret}`), { patienceMs: 30_000, running });
+    await waitFor(secret, () => scene.stored(`secrets/${secret}`), { patienceMs: 30_000, running }).catch(
+      (error: unknown) => {
+        throw new Error(`${String(error)}\n${running.output().slice(-2000)}`);
+      },
+    );
     await running.stop('SIGKILL');
   } finally {
     scene.cluster.scheduler.signal('SIGCONT');
