@@ -150,10 +150,15 @@ export const SUITES: readonly Suite[] = [
     minutes: 5,
   }),
   cluster({
-    name: 'commands reach the server by a port-forward',
-    parts: ['forward'],
-    about: ['cli/server', 'kube', 'attest/requests'],
-    minutes: 2,
+    name: 'the four commands',
+    parts: ['forward', 'install', 'deploy', 'four-ssh', 'four-login', 'four-flux', 'four-replicas'],
+    about: [
+      ...['cli/protect', 'cli/install', 'cli/deploy', 'cli/people', 'cli/server', 'kube', 'deploy/helm'],
+      ...['attest/requests', 'attest/ssh', 'attest/login', 'engine/delivery/request', 'webhook/api'],
+      ...['test/cluster/install', 'test/cluster/deploy', 'test/cluster/four'],
+      ...['README.md', 'docs/guides/approvals.md', 'docs/guides/delivery.md'],
+    ],
+    minutes: 18,
   }),
   {
     name: 'container image',

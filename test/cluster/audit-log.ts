@@ -4,6 +4,8 @@ import { field } from './api.ts';
 
 /** One finished write, as the API server's audit log tells it. */
 export interface AuditEvent {
+  /** When the request arrived. */
+  readonly time: string;
   readonly user: string;
   /** The user that `user` acted as. Admission sees only this one. */
   readonly impersonated: string | undefined;
@@ -32,6 +34,7 @@ export function readAuditLog(file: string): AuditEvent[] {
 function eventOf(event: unknown): AuditEvent {
   const text = (...path: string[]): string | undefined => field(event, ...path)?.toString();
   return {
+    time: text('requestReceivedTimestamp') ?? '',
     user: text('user', 'username') ?? '',
     impersonated: text('impersonatedUser', 'username'),
     verb: text('verb') ?? '',

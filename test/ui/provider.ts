@@ -2,6 +2,7 @@
 // A real OpenID provider for tests, on loopback. Its login form asks only for the name of an account.
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { text } from 'node:stream/consumers';
 import Provider, {
   type AdapterFactory,
@@ -19,6 +20,8 @@ export interface ProviderSettings {
   readonly accounts: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** Makes the client a confidential one. */
   readonly secret?: { readonly value: string; readonly method: 'client_secret_basic' | 'client_secret_post' };
+  /** Serves HTTPS, and is the issuer of its own address. The client is then a web application with exactly these redirect addresses. */
+  readonly site?: { readonly key: string; readonly cert: string; readonly redirects: readonly string[] };
 }
 
 export interface TestProvider {
@@ -46,26 +49,28 @@ function newKey() {
 /** Any loopback port may be the redirect: the client is a native one, as RFC 8252 describes. */
 export async function startProvider(settings: ProviderSettings): Promise<TestProvider> {
   const key = newKey();
-  let provider = new Provider(ISSUER, configurationOf(settings, key));
-  const server = createServer((request, response) => {
+  const server = settings.site ? createTlsServer(settings.site) : createServer();
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const address = server.address();
+  const origin = `http${settings.site ? 's' : ''}://127.0.0.1:${typeof address === 'object' ? address?.port : 0}`;
+  const issuer = settings.site ? origin : ISSUER;
+  let provider = new Provider(issuer, configurationOf(settings, key));
+  server.on('request', (request: IncomingMessage, response: ServerResponse) => {
     if (!request.url?.startsWith('/interaction/')) return void provider.callback()(request, response);
     interact(provider, settings, { request, response }).catch(() => response.writeHead(400).end());
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  const port = typeof address === 'object' ? address?.port : 0;
-  const discovery = `http://127.0.0.1:${port}/.well-known/openid-configuration`;
+  const discovery = `${origin}/.well-known/openid-configuration`;
   return {
-    issuer: ISSUER,
+    issuer,
     clientId: CLIENT_ID,
     discovery,
     jwks: key.jwks,
     yaml: `issuers:
-  - {name: work, issuer: '${ISSUER}', audience: ${CLIENT_ID}, kind: generic, jwks: {file: jwks.json}}
+  - {name: work, issuer: '${issuer}', audience: ${CLIENT_ID}, kind: generic, jwks: {file: jwks.json}}
 login: {issuer: work, discovery: '${discovery}', uses: [approval, waiver], environments: ['*']}
 `,
     rotate: () => {
-      provider = new Provider(ISSUER, configurationOf(settings, newKey()));
+      provider = new Provider(issuer, configurationOf(settings, newKey()));
     },
     close: async () => {
       server.closeAllConnections();
@@ -75,7 +80,7 @@ login: {issuer: work, discovery: '${discovery}', uses: [approval, waiver], envir
 }
 
 function configurationOf(
-  { accounts, secret }: ProviderSettings,
+  { accounts, secret, site }: ProviderSettings,
   key: ReturnType<typeof newKey>,
 ): Configuration {
   const method = secret?.method ?? 'none';
@@ -83,8 +88,10 @@ function configurationOf(
     clients: [
       {
         client_id: CLIENT_ID,
-        application_type: 'native',
-        redirect_uris: ['http://127.0.0.1/ui/callback', 'http://127.0.0.1/callback'],
+        application_type: site ? 'web' : 'native',
+        redirect_uris: [
+          ...(site?.redirects ?? ['http://127.0.0.1/ui/callback', 'http://127.0.0.1/callback']),
+        ],
         id_token_signed_response_alg: 'ES256',
         token_endpoint_auth_method: method,
         ...(secret && { client_secret: secret.value }),

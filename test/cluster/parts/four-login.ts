@@ -117,9 +117,10 @@ async function approveInBrowser(link: string): Promise<void> {
   const browser = openClient(origin);
   const page = await browser.logIn('carol', pathname);
   expectParts('the page', page.text, ['waits for approval', 'web-banner', 'value="approve"']);
-  const preview = await browser.post(pathname, { answer: 'approve', role: 'approver' });
+  const [, action = ''] = /<form [^>]*action="(\/ui\/changes\/[^"]+)"/.exec(page.text) ?? [];
+  const preview = await browser.post(action, { answer: 'approve', role: 'approver' });
   const fields = [...preview.text.matchAll(/<input type="hidden" name="([^"]+)" value="([^"]*)">/g)];
   const form = Object.fromEntries(fields.map(([, name, value = '']) => [name, plain(value)]));
-  const { status, text } = await browser.post(pathname, form);
+  const { status, text } = await browser.post(action, form);
   expectSame(`the status of ${text}`, status, 200);
 }
