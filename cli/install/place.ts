@@ -8,7 +8,7 @@ import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
 import type { Io } from '../io.ts';
 import type { ProjectFiles } from './files.ts';
-import type { Survey } from './survey/index.ts';
+import type { Survey } from './survey/result.ts';
 
 /** The name of the webhook configuration and of the chart's objects. */
 export const NAME = 'countersign';

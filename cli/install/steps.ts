@@ -23,8 +23,9 @@ import { createNamespaces, isBlocked } from './cluster/objects.ts';
 import { addEntries, type Entries, NO_ENTRIES, setServer } from './entries.ts';
 import { projectFiles } from './files.ts';
 import { NAME, type Place, type Run, type ServerKeys } from './place.ts';
-import { type Survey, surveyCluster } from './survey/index.ts';
+import { surveyCluster } from './survey/index.ts';
 import { foundLines, settleEntries } from './survey/proposal.ts';
+import type { Survey } from './survey/result.ts';
 import { waitFor } from './wait.ts';
 
 export async function installAt(place: Place, file: string, run: Run): Promise<ExitCode> {

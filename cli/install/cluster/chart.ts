@@ -13,7 +13,7 @@ import { findInstallation } from '../../../project/installation.ts';
 import { UsageError } from '../../exit.ts';
 import type { ProjectFiles } from '../files.ts';
 import { NAME, type Run } from '../place.ts';
-import type { Survey } from '../survey/index.ts';
+import type { Survey } from '../survey/result.ts';
 import type { Settings } from './settings.ts';
 
 /** The Secret with the secret of sessions and the password of the database. */

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Looks at a cluster before `install` changes it. deliverers.ts finds the user, Flux and Argo CD, objects.ts lists what runs in the protected
 // namespaces, operators.ts finds who writes there, and the audit finds the objects that break a rule. proposal.ts reports and asks.
+// result.ts has the types.
 import { listAt } from '../../../base/json/fields.ts';
-import { type Deliverer, isProtected } from '../../../engine/config/delivery.ts';
+import { isProtected } from '../../../engine/config/delivery.ts';
 import type { Environment, Project } from '../../../engine/config/project.ts';
 import type { Finding } from '../../../engine/evaluate/decide/finding.ts';
 import type { Resource } from '../../../kube/resources.ts';
@@ -14,32 +15,10 @@ import { auditBatches } from '../../audit/running.ts';
 import { evaluateCheck } from '../../check/evaluate.ts';
 import { hostOf } from '../../io.ts';
 import type { Run } from '../place.ts';
-import { currentUser, type FoundTool, gitopsTools, missingDeliverers } from './deliverers.ts';
+import { currentUser, gitopsTools, missingDeliverers } from './deliverers.ts';
 import { customResources, type ListedObject, objectsIn } from './objects.ts';
-import { findOperators, type Operators } from './operators.ts';
-
-export interface Survey {
-  readonly tools: readonly FoundTool[];
-  /** The entries that the Project lacks. */
-  readonly deliverers: readonly Deliverer[];
-  readonly operators: Operators;
-  /** The protected namespaces, and those of them that do not exist yet. */
-  readonly namespaces: readonly string[];
-  readonly missing: readonly string[];
-  /** The custom resources that have objects in protected namespaces. */
-  readonly custom: readonly Resource[];
-  /** The environments in whose newly protected namespaces something runs. */
-  readonly occupied: readonly Occupied[];
-}
-
-export interface Occupied {
-  readonly environment: Environment;
-  readonly namespaces: readonly string[];
-  /** Whether other namespaces of the environment are protected already. */
-  readonly isInForce: boolean;
-  readonly workloads: number;
-  readonly failures: readonly Finding[];
-}
+import { findOperators } from './operators.ts';
+import type { Occupied, Survey } from './result.ts';
 
 const WORKLOADS = new Set(['Pod', 'Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob']);
 const isWorkload = ({ resource, object }: ListedObject): boolean =>
@@ -96,7 +75,7 @@ export async function surveyCluster(run: Run, installed: Project | undefined): P
     operators: await findOperators(api, fresh, { project, custom }),
     namespaces,
     missing: namespaces.filter((name) => !existing.has(name)),
-    custom: [...new Set(objects.filter(({ isCustom }) => isCustom).map(({ resource }) => resource))],
+    custom: custom.filter((one) => isOfDeliverer(one) || objects.some(({ resource }) => resource === one)),
     occupied,
   };
 }
@@ -134,3 +113,8 @@ async function failuresIn(
   }
   return failures;
 }
+
+/** The first change with Flux often brings its own HelmRelease, and is confirmed only if the server may read that. */
+const isOfDeliverer = ({ group, kind, isNamespaced }: Resource): boolean =>
+  isNamespaced &&
+  (group.endsWith('.toolkit.fluxcd.io') || (group === 'argoproj.io' && kind === 'Application'));

@@ -7,7 +7,7 @@ import { UsageError } from '../../exit.ts';
 import type { Entries } from '../entries.ts';
 import type { Run } from '../place.ts';
 import { TOOL_TITLES } from './deliverers.ts';
-import type { Occupied, Survey } from './index.ts';
+import type { Occupied, Survey } from './result.ts';
 
 const WEEK = 7;
 const MOST_DAYS = 366;
