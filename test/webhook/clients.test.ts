@@ -114,7 +114,10 @@ it('the warnings for jobs give details only to a verified caller', () => {
   const warnings = jobWarnings(
     () => 'a syntax error',
     () => ({ message: 'no new set starts' }),
-    () => [{ group: 'shop.example', resource: 'caches', namespace: 'shop' }],
+    () => [
+      { group: 'shop.example', resource: 'caches', namespace: 'shop', why: 'forbidden' },
+      { group: '', resource: 'pods', namespace: 'shop', why: 'unavailable' },
+    ],
   );
   const open =
     'the server cannot load its newest Project and uses an earlier one, so a namespace that only the newest protects is open';

@@ -33,6 +33,9 @@ export const jobWarnings =
     return [
       ...(failure === undefined ? [] : [isVerified ? `${NOT_LOADED}: ${failure}` : NOT_LOADED]),
       ...(stale === undefined ? [] : [stale.message]),
-      ...(awaited === undefined ? [] : unreadable(awaited)).slice(0, MOST_UNREADABLE).map(cannotRead),
+      ...(awaited === undefined ? [] : unreadable(awaited))
+        .filter(({ why }) => why === 'forbidden')
+        .slice(0, MOST_UNREADABLE)
+        .map(cannotRead),
     ];
   };

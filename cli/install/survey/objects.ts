@@ -20,7 +20,6 @@ const BUILT_IN: Readonly<Record<string, readonly string[]>> = {
 
 export interface ListedObject {
   readonly resource: Resource;
-  readonly isCustom: boolean;
   readonly namespace: string;
   readonly object: unknown;
 }
@@ -70,7 +69,7 @@ export async function objectsIn(
         leftOut(error.message);
         return [];
       });
-      return objects.map((object) => ({ resource, isCustom: custom.includes(resource), namespace, object }));
+      return objects.map((object) => ({ resource, namespace, object }));
     });
     all.push(...(await Promise.all(lists)).flat());
   }

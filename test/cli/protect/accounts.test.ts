@@ -125,7 +125,15 @@ describe('--login', () => {
     const [authorization_endpoint, token_endpoint, jwks_uri] = ['auth', 'token', 'keys'].map(
       (path) => issuer + path,
     );
-    response.end(JSON.stringify({ issuer, authorization_endpoint, token_endpoint, jwks_uri }));
+    response.end(
+      JSON.stringify({
+        issuer,
+        authorization_endpoint,
+        token_endpoint,
+        jwks_uri,
+        scopes_supported: ['openid', 'groups'],
+      }),
+    );
   });
   let issuer = '';
   beforeAll(async () => {
@@ -155,7 +163,12 @@ describe('--login', () => {
     expect(stated()).toMatchObject({
       environments: [{ deployers: ['alice'] }],
       issuers: [{ name: 'login', issuer, audience: 'cs', kind: 'generic' }],
-      login: { issuer: 'login', environments: ['*'], groups: { map: { sre: ['production-approvers'] } } },
+      login: {
+        issuer: 'login',
+        environments: ['*'],
+        scopes: ['groups'],
+        groups: { map: { sre: ['production-approvers'] } },
+      },
       people: [
         { name: 'bob', groups: ['production-approvers'], email: 'bob@shop.example' },
         { name: 'alice', email: 'alice@shop.example' },
