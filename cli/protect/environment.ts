@@ -35,6 +35,7 @@ export function place(
     name === undefined
       ? (ownerOf(all, namespaces) ?? (covering === undefined ? all.find(isAlike) : undefined))
       : all.find((one) => one.name === name);
+  if (name === undefined || existing === undefined) refuseOtherRules(all, namespaces, existing ?? covering);
   const base = existing ?? created(name ?? freeName(all, namespaces), covering);
   const environment = { ...base, namespaces: [...new Set([...(base.namespaces ?? []), ...namespaces])] };
   const others = all.map((one) => (one === existing ? environment : without(one, namespaces, environment)));
@@ -50,11 +51,27 @@ function ownerOf(all: readonly Environment[], namespaces: readonly string[]): En
   const [production, second] = owners.filter(({ tier }) => tier === 'production');
   const isShared = owners.flatMap(listing).every((namespace) => production?.namespaces?.includes(namespace));
   if (second === undefined && isShared) return production;
-  throw new UsageError(
+  throw severalEnvironments(owners);
+}
+
+/** Refuses to give a namespace the rules of `source` in place of those that it has through a pattern. */
+function refuseOtherRules(
+  all: readonly Environment[],
+  namespaces: readonly string[],
+  source: Environment | undefined,
+): void {
+  const present = namespaces.map((one) =>
+    source?.namespaces?.includes(one) ? source : environmentOfNamespace({ environments: all }, one),
+  );
+  const owners = all.filter((one) => one === source || present.includes(one));
+  if (owners.length > 1) throw severalEnvironments(owners);
+}
+
+const severalEnvironments = (owners: readonly Environment[]): UsageError =>
+  new UsageError(
     `the namespaces belong to several environments: ${quotedList(owners.map(({ name }) => name))}`,
     'choose one with --env NAME, or protect each namespace by itself',
   );
-}
 
 function freeName(all: readonly Environment[], [namespace = '']: readonly string[]): string {
   const own = nameFrom(namespace) || 'production';

@@ -45,7 +45,13 @@ export async function plan(
     wanted.deployers,
     roster,
   );
-  const roles: Roles = { approvers, need: wanted.need, ...(wanted.deployers.length > 0 && { deployers }) };
+  const namesLogin = login !== undefined || members.some(({ kind }) => kind === 'group' || kind === 'email');
+  const roles: Roles = {
+    approvers,
+    need: wanted.need,
+    namesLogin,
+    ...(wanted.deployers.length > 0 && { deployers }),
+  };
   const { environment, environments } = place(settings.environments, wanted.namespaces, {
     name: wanted.environment,
     isAlike: (one: Environment) => isDeepStrictEqual(withRoles(settings, one, roles), settings),

@@ -19,7 +19,7 @@ import { withoutLeavers, withReturners } from './leavers.ts';
 import { parseMembers } from './members.ts';
 import { patchDocument } from './patch.ts';
 import { type Protection, plan } from './plan.ts';
-import { refuseUnusable, warnOfJobs, warnOfSettings } from './review.ts';
+import { refuseUnusable, warnOfJobs, warnOfOverlaps, warnOfSettings } from './review.ts';
 import type { Settings } from './roles.ts';
 import { nextLine, summaryLines } from './summary.ts';
 import { showAndWrite } from './write.ts';
@@ -86,6 +86,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   showAndWrite(file, { before: text, after: edit.after }, io);
   if (edit.after !== text) {
     warnOfUnmapped(stated, edit.project, io);
+    warnOfOverlaps({ before: stated, after }, environment, wanted.namespaces, hostOf(io));
     warnOfSettings(environment, wanted.namespaces, hostOf(io));
   }
   warnOfJobs(settings, environment, hostOf(io));

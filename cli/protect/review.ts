@@ -5,6 +5,7 @@ import { plural, quotedList } from '../../base/text.ts';
 import { assignRoles } from '../../engine/approvals/approval.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
 import { unrecognisedApprovers } from '../../engine/config/job_users.ts';
+import { hasDynamicNamespaces, needsCluster, takenFrom } from '../../engine/config/namespaces.ts';
 import { isAmong, type Person, providerGroups } from '../../engine/config/people.ts';
 import type { Environment, ProjectIssuer } from '../../engine/config/project.ts';
 import type { Notifier } from '../../project/host.ts';
@@ -127,6 +128,33 @@ export function warnOfJobs(settings: Settings, environment: Environment, { warn 
     warn(
       `a job that is started by one of ${quotedList(stuck.map(({ name }) => name))} can never get its approvals: nobody approves their own change`,
       'name more --approvers, or lower --need',
+    );
+}
+
+/** Warns where other environments share the namespaces. Only the cluster knows which namespaces a selector or a list has. */
+export function warnOfOverlaps(
+  { before, after }: { readonly before: Settings; readonly after: Settings },
+  environment: Environment,
+  namespaces: readonly string[],
+  { warn }: Notifier,
+): void {
+  const dynamic = before.environments.filter(
+    (one) => one.name !== environment.name && hasDynamicNamespaces(one),
+  );
+  const moved = namespaces.filter((one) => needsCluster({ environments: before.environments }, one));
+  if (dynamic.length > 0 && moved.length > 0)
+    warn(
+      `a name wins over labels and lists, so the rules of ${quotedList(dynamic.map(({ name }) => name))} no longer apply to ${quotedList(moved)}`,
+      `if they did before, copy them to environment ${JSON.stringify(environment.name)}`,
+    );
+  const { name, tier, cluster } = environment;
+  const missed = takenFrom({ name, tier, namespaces, ...(cluster && { cluster }) }, after).filter(
+    (one) => !namespaces.includes(one),
+  );
+  if (missed.length > 0)
+    warn(
+      `another environment has ${quotedList(missed)}, so these approvals are not required there`,
+      'run countersign protect for each of them',
     );
 }
 

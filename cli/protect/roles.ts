@@ -17,6 +17,8 @@ export interface Holders<T = string> {
 export interface Roles {
   readonly approvers: Holders;
   readonly need: number;
+  /** Whether the command line names the login, an address or a group of the provider. */
+  readonly namesLogin: boolean;
   /** Absent: the environment keeps its deployers. */
   readonly deployers?: Holders<Deployer>;
 }
@@ -35,12 +37,17 @@ export function withRoles(settings: Settings, environment: Environment, roles: R
   const approving = settings.login && mapped(settings.login, group, approvers.groups);
   const login =
     approving && deployers ? mapped(approving, deployersGroup(environment), deployers.groups) : approving;
+  // A Project may keep its login out of an environment on purpose.
+  const holders = [...approvers.listed, ...(deployers?.listed ?? [])];
+  const needsLogin =
+    roles.namesLogin ||
+    people?.some(({ name, ssh, keys }) => holders.includes(name) && (ssh ?? keys) === undefined);
   return {
     ...settings,
     environments: settings.environments.map((one) => (one === environment ? protectedBy(one, roles) : one)),
     waivers: waiversWith(settings, group),
     ...(people && { people }),
-    ...(login && { login: countingIn(login, environment) }),
+    ...(login && { login: needsLogin ? countingIn(login, environment) : login }),
   };
 }
 

@@ -157,6 +157,38 @@ waivers: {from: [live-approvers]}
     ]);
   });
 
+  it('is refused if one namespace would get the rules of another', async () => {
+    const own = `${HEAD}environments:\n- {name: lax, tier: other, namespaces: [shop, blog-*]}\n- {name: strict, tier: production, namespaces: [pay-*]}\n`;
+    writeFileSync('countersign.yaml', own);
+    const refused = [2, 'the namespaces belong to several environments: "lax", "strict"'];
+    for (const names of ['shop pay-eu', 'blog-eu pay-eu', 'blog-eu pay-eu --env new'])
+      expect([refusal(await run(`protect ${names} ${BOTH}`)), text()]).toEqual([refused, own]);
+  });
+
+  it('is warned of if a selector may lose a namespace, or a pattern misses one', async () => {
+    writeFileSync(
+      'countersign.yaml',
+      `${HEAD}environments:\n- {name: pci, tier: production, namespaceSelector: {matchLabels: {pci: 'yes'}}}\n- {name: test, tier: other, namespaces: [shop-test]}\n`,
+    );
+    expect((await run(`protect shop-* ${BOTH}`)).err.match(/^warning: .*/gm)).toEqual([
+      'warning: a name wins over labels and lists, so the rules of "pci" no longer apply to "shop-*"',
+      'warning: another environment has "shop-test", so these approvals are not required there',
+    ]);
+  });
+
+  it('lets a login count in the environment only if somebody needs it there', async () => {
+    const issuers = 'issuers: [{name: sso, issuer: "https://id.example", audience: cs, kind: generic}]';
+    const login = 'login: {issuer: sso, uses: [approval], environments: [staging]}';
+    writeFileSync(
+      'countersign.yaml',
+      `${PLAIN.replace('[{', '[{name: staging, tier: staging}, {')}${issuers}\n${login}\n`,
+    );
+    await run(`protect shop ${BOTH} --deployers dave.pub`);
+    expect(stated().login?.environments).toEqual(['staging']);
+    await run('protect shop --approvers bob,erin@shop.example --need 2');
+    expect(stated().login?.environments).toEqual(['staging', 'live']);
+  });
+
   it('is refused if an anchor would carry the edit to another environment', async () => {
     const own = `${HEAD}environments:\n- {name: a, tier: other, namespaces: [shop], require: &r [policy]}\n- {name: b, tier: other, require: *r}\n`;
     writeFileSync('countersign.yaml', own);
