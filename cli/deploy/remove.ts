@@ -11,11 +11,20 @@ import { plain } from '../../project/discover/paths.ts';
 import type { ReadSet } from '../check/server/check.ts';
 import { UsageError } from '../exit.ts';
 import { countSkipped } from '../output/skipped.ts';
+import { objectName } from '../people/sets/change_text.ts';
 import { readChange } from '../server/changes.ts';
 import { tryWrites, write } from './apply.ts';
+import type { ClusterObjects } from './cluster.ts';
 import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
-import type { Apply, Deployment, InCluster, Objects, Plan } from './deployment.ts';
-import { documentsOf } from './helm/compare.ts';
+import {
+  type Apply,
+  ApplyError,
+  type Deployment,
+  type InCluster,
+  type Objects,
+  type Plan,
+} from './deployment.ts';
+import { normalFormsOf } from './helm/compare.ts';
 import { findRelease } from './helm/find.ts';
 import { type Release, refuseUnreleasable } from './helm/release.ts';
 import { streamSource } from './helm/render.ts';
@@ -58,17 +67,37 @@ export async function planRemoval(run: Deployment): Promise<Plan> {
   return { read, apply, ask: () => askFor(read, run) };
 }
 
+/** The objects of the release's last revision. */
+async function storedObjects(release: Release, { reader, found }: Deployment): Promise<Objects> {
+  const last = (await release.history()).at(-1);
+  const stream = last === undefined ? '' : (await release.stored(last.number)).stream;
+  return normalFormsOf(streamSource(release.name, stream), { reader, found, namespace: release.namespace });
+}
+
+/** Helm deletes what its release has, and `--release` or an annotation may name another release. Rejects with {ApplyError} */
+export async function refuseOtherDeletes(
+  stored: Objects,
+  deletes: readonly string[],
+  cluster: Pick<ClusterObjects, 'read'>,
+): Promise<void> {
+  const lines: string[] = [];
+  for (const id of leftBehind(stored, new Map()))
+    if (!deletes.includes(id) && (await cluster.read(id)) !== undefined)
+      lines.push(`${objectName(id)} is not in the change`);
+  if (lines.length > 0)
+    throw new ApplyError('helm', 'Helm would delete other objects than were approved, so it was not run', [
+      ...lines,
+      'next: name the release of this application with --release, or deploy its chart first',
+    ]);
+}
+
 /** The objects that the change still approves: those that are marked to be kept, Helm's delete hooks, and the definitions of `crds/`. */
 async function stayingObjects(
   objects: Objects,
   release: Release | undefined,
-  { reader, found }: Deployment,
+  run: Deployment,
 ): Promise<Objects> {
-  const last = (await release?.history())?.at(-1);
-  const stream = last && (await release?.stored(last.number))?.stream;
-  const stored =
-    release &&
-    documentsOf(streamSource(release.name, stream ?? ''), { reader, found, namespace: release.namespace });
+  const stored = release && (await storedObjects(release, run));
   return only(objects, (id, json) =>
     isHookObject(json)
       ? /\b(?:pre|post)-delete\b/.test(annotationOf(json, 'helm.sh/hook') ?? '')
@@ -115,6 +144,7 @@ async function prepareUninstall(
   await refuseUnreleasable(release, { objects: new Map(), deletes }, run);
   return async (change) => {
     const writes = { objects: new Map(), deletes: change.deletes };
+    await refuseOtherDeletes(await storedObjects(release, run), change.deletes, run.cluster);
     await tryWrites(writes, run);
     await release.change(['uninstall', release.name, '--ignore-not-found']);
     await write(writes, run);

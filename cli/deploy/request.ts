@@ -36,13 +36,20 @@ export function provedSet(
   return { ...verified, content };
 }
 
+/** As `provedSet`, for a set that is about to be applied. @throws {AttestError} SERVER_ANSWER */
+export function allowedSet(content: SetContent, run: Verifier): ProvedSet {
+  const proved = provedSet(content, run);
+  if (proved.predicate.verdict !== 'allow') throw refusal('no record allows it');
+  return proved;
+}
+
 /** Verifies a view against objects that are known here. Only a signed allow releases them. @throws {AttestError} SERVER_ANSWER */
 export function changeOf(view: ChangeView, objects: string, run: Verifier): Change {
-  const proved = provedSet({ listing: view.listing, objects, record: view.record }, run);
+  const verify = view.state === 'released' ? allowedSet : provedSet;
+  const proved = verify({ listing: view.listing, objects, record: view.record }, run);
   if (proved.set !== view.set) throw refusal('its id is not the digest of its objects');
   const fault = mismatchFault(view.decision, proved.predicate);
   if (fault !== undefined) throw refusal(fault);
-  if (view.state === 'released' && proved.predicate.verdict !== 'allow') throw refusal('no record allows it');
   return { ...proved, view };
 }
 

@@ -23,7 +23,7 @@ import {
 import { streamSource } from './helm/render.ts';
 import { undoFields } from './helm/resume.ts';
 import { isHookObject, leftBehind, only, withLiveValues } from './objects.ts';
-import { provedSet } from './request.ts';
+import { allowedSet } from './request.ts';
 
 /** Rejects with {UsageError} if there is nothing to return to; {ClusterError} CLUSTER_* */
 export async function planRollback(run: Deployment): Promise<Plan> {
@@ -45,7 +45,7 @@ export async function planRollback(run: Deployment): Promise<Plan> {
     const rollback = { application, set: target.set, reason: args.text('reason') };
     const { page, ...content } = await requestRollback(server, environment.name, rollback);
     // The objects were verified before, so the response can only confirm them.
-    const allowed = provedSet(
+    const allowed = allowedSet(
       { ...content, objects: target.content.objects, listing: target.content.listing },
       run,
     );

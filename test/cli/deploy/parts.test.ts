@@ -8,6 +8,7 @@ import { applicationOf } from '../../../cli/deploy/flags.ts';
 import { refuseTwin } from '../../../cli/deploy/helm/twin.ts';
 import { linksOf } from '../../../cli/deploy/links.ts';
 import { inApplyOrder, withEncodedSecrets, withLiveValues } from '../../../cli/deploy/objects.ts';
+import { refuseOtherDeletes } from '../../../cli/deploy/remove.ts';
 
 const SECRET = '/Secret/shop/mail';
 const secret = (fields: object) =>
@@ -135,6 +136,20 @@ describe('objects that deploy applies', () => {
       'the earlier value of data.a in Secret shop/mail is unknown',
     );
   });
+});
+
+it('a removal stops if Helm would delete an object that runs and is not in the change', async () => {
+  const [running, empty] = [{ read: async () => ({}) }, { read: async () => undefined }];
+  await expect(refuseOtherDeletes(secret({}), [], running)).rejects.toThrow(
+    'Helm would delete other objects',
+  );
+  await refuseOtherDeletes(secret({}), [SECRET], running);
+  await refuseOtherDeletes(secret({}), [], empty);
+  await refuseOtherDeletes(
+    secret({ metadata: { annotations: { 'helm.sh/resource-policy': 'keep' } } }),
+    [],
+    running,
+  );
 });
 
 it('deploy says for each role who is missing', () => {

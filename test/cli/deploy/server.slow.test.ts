@@ -2,7 +2,7 @@
 // `deploy` against a real server without a cluster. The cluster suite has the part that applies.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { changeOf } from '../../../cli/deploy/request.ts';
+import { allowedSet, changeOf } from '../../../cli/deploy/request.ts';
 import { withServer } from '../../../cli/people/context.ts';
 import { readChange, readContent } from '../../../cli/server/changes.ts';
 import { type Office, openOffice } from '../people/office.ts';
@@ -86,6 +86,10 @@ describe('deploy', () => {
         'it belongs to another application',
       );
       expect(() => changeOf({ ...view, state: 'released' }, objects, run)).toThrow('no record allows it');
+      // A rollback has no view, and is verified by this function alone.
+      expect(() => allowedSet({ listing: view.listing, objects, record: view.record }, run)).toThrow(
+        'no record allows it',
+      );
     });
   });
 });
