@@ -78,6 +78,12 @@ function jobCredential({ found, io }: CallerContext): Credential | undefined {
   const [url, secret] = [io.env['ACTIONS_ID_TOKEN_REQUEST_URL'], io.env['ACTIONS_ID_TOKEN_REQUEST_TOKEN']];
   const audience = found.project.issuers?.find(({ kind }) => kind === 'github')?.audience;
   if (!url || !secret || audience === undefined) return undefined;
+  // The Project also names the address that gets the token, so a checked-out file must not obtain one for a cloud or a vault.
+  if (!/countersign/i.test(audience))
+    throw new UsageError(
+      `the audience ${JSON.stringify(audience)} in the Project may be that of another service, so no token is requested from GitHub`,
+      `choose an audience with "countersign" in it, or request the token in a step and set ${VARIABLE}`,
+    );
   let last: { readonly token: string; readonly untilMs: number } | undefined;
   return bearer(async () => {
     if (last === undefined || io.now().getTime() >= last.untilMs) {

@@ -101,6 +101,14 @@ async function denial(): Promise<string> {
 }
 
 describe('the server of the Project', () => {
+  it('makes status and approvers suggest deploy while it has no decision', async () => {
+    for (const argv of [['status'], ['approvers', '--env', 'production']]) {
+      const { out } = await as('alice', argv);
+      expect(out).toContain('countersign deploy PATH…');
+      expect(out).not.toContain('--record');
+    }
+  });
+
   it('is refused if it has another key, whether or not its CA is the pinned one', async () => {
     const key = generateKeyPair().publicKeyPem;
     for (const server of [{ key }, { key, ca: CA }])
@@ -310,6 +318,20 @@ describe('a credential', () => {
     expect(headers.map((one) => headers.indexOf(one))).toEqual([0, 0, 2, 3, 4]);
   });
 
+  it('is not requested from GitHub Actions for the audience of another service', async () => {
+    const { found, args, io } = contextOf('nobody', {
+      ACTIONS_ID_TOKEN_REQUEST_URL: 'https://actions.example/token',
+      ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'secret',
+    });
+    const issuers = [
+      { name: 'github', issuer: ISSUER, audience: 'sts.cloud.example', kind: 'github', jwks: { file: '' } },
+    ] as const;
+    const context = { found: { ...found, project: { ...found.project, issuers } }, args, io };
+    await expect(chooseCredential(context, Buffer.from('key'))).rejects.toThrow(
+      'the audience "sts.cloud.example" in the Project may be that of another service',
+    );
+  });
+
   it('comes from GitHub Actions for the audience of the Project, and is renewed before it expires', async () => {
     let nowMs = Date.now();
     const asked: unknown[] = [];
@@ -328,7 +350,7 @@ describe('a credential', () => {
       ACTIONS_ID_TOKEN_REQUEST_TOKEN: 'secret',
     });
     const issuers = [
-      { name: 'github', issuer: ISSUER, audience: 'ours', kind: 'github', jwks: { file: '' } },
+      { name: 'github', issuer: ISSUER, audience: 'our-countersign', kind: 'github', jwks: { file: '' } },
     ] as const;
     const context = {
       found: { ...found, project: { ...found.project, issuers } },
@@ -341,7 +363,7 @@ describe('a credential', () => {
     headers.push(await bearer(read).finally(() => github.close()));
     expect([headers.map((one) => headers.indexOf(one)), asked]).toEqual([
       [0, 0, 2],
-      ['/token?audience=ours', '/token?audience=ours'],
+      ['/token?audience=our-countersign', '/token?audience=our-countersign'],
     ]);
   });
 });
