@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { bodyDigest, requestMessage, signatureHeader } from '../../../attest/requests/index.ts';
 import { generateKeyPair, readSigner } from '../../../attest/sign/key.ts';
-import { readChange, sendStatement } from '../../../cli/server/changes.ts';
+import { readChange, requestRollback, sendStatement } from '../../../cli/server/changes.ts';
 import type { Server } from '../../../cli/server/server.ts';
 import { signEnvelope } from '../../../cli/sign/key.ts';
 import { outlineOf } from '../../../engine/approvals/outline.ts';
@@ -103,4 +103,14 @@ it('a change expires when its requester gets another name, under which they coul
     (await readChange(desk.as('bob'), change.set)).state,
     await desk.admits(configMap('renamed')),
   ]).toEqual(['expired', false]);
+});
+
+it('a caller who may only read cannot roll back where no deployers are named', async () => {
+  const ui = { jobs: [{ issuer: 'jobs', projects: ['shop/web'], environments: ['*'] }] };
+  await desk.restart((project) =>
+    JSON.stringify({ ...JSON.parse(project.replace(/"deployers":\[.*?\],/, '')), ui }),
+  );
+  await expect(
+    requestRollback(desk.as('bob'), 'production', { application: 'vault', set: 'a'.repeat(64) }),
+  ).rejects.toThrow('names no deployers');
 });

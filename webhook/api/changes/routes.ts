@@ -208,7 +208,13 @@ export function openRoutes(
       };
     },
     'POST /v1/rollbacks': async (request): Promise<RollbackView> => {
-      const { name: environment } = deployable(request).environment;
+      const { name: environment, deployers } = deployable(request).environment;
+      // Nobody approves a rollback, so the right to read must not be enough for it.
+      if (deployers === undefined)
+        throw changeRefused(
+          `${JSON.stringify(environment)} names no deployers, and only they may ask for a rollback`,
+          'name them with countersign protect --deployers, and run countersign install',
+        );
       const stated: unknown = parseStrict(await request.body())?.value;
       const [application, set, why] = ['application', 'set', 'reason'].map((key) => textAt(stated, key));
       if (application === undefined || set === undefined)
