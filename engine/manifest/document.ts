@@ -228,6 +228,7 @@ const OWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
         'waivers',
         'onCall',
         'ui',
+        'server',
       ],
       ...['exemptions', 'inventory', 'deliverers', 'derived', 'recordSources', 'webhookKeys', 'clusters'],
     ]),

@@ -177,7 +177,7 @@ cluster: eu-1
     ['jwks', { file: 'a', private: true }],
     ['keys', []],
     ['audience', undefined],
-    ['jwks', undefined],
+    ['jwks', null],
   ])('if an issuer has %s %j', (name, value) => {
     const good = {
       name: 'a',
@@ -189,6 +189,11 @@ cluster: eu-1
     expect(read(`${HEAD}issuers: ${JSON.stringify([good])}\n`).issuers).toEqual([good]);
     const text = `${HEAD}issuers: ${JSON.stringify([{ ...good, [name]: value }])}\n`;
     expect(refused(text).code).toBe('PROJECT_SCHEMA');
+  });
+
+  it('unless an issuer only lacks jwks, which its OpenID configuration then names', () => {
+    const issuer = { name: 'a', issuer: 'https://a.example', audience: 'b', kind: 'generic' };
+    expect(read(`${HEAD}issuers: ${JSON.stringify([issuer])}\n`).issuers).toEqual([issuer]);
   });
 
   it('if an issuer is declared twice', () => {
