@@ -73,7 +73,11 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const source = found === undefined && !args.has('server') ? undefined : { found, args, io };
   if (at !== undefined) return showHistory(at, format, source, args, io);
   const summary = await (source === undefined ? localSummary(args, io) : serverSummary(source));
-  io.out(format === 'json' ? `${jsonText(summary, 2)}\n` : statusText(summary, paintFor(mayColour(io))));
+  io.out(
+    format === 'json'
+      ? `${jsonText(summary, 2)}\n`
+      : statusText(summary, paintFor(mayColour(io)), found !== undefined),
+  );
   return summary.incomplete.length === 0 ? 0 : 5;
 }
 

@@ -45,7 +45,7 @@ export async function overviewPage(site: Site, summaries: Overviews, visit: Visi
     applicationsPart(overview, request, visit.query),
     healthPart(overview, request),
     exceptionsPart(overview, request),
-    trendPart(overview, request),
+    trendPart(overview, request, site.found()?.project.server !== undefined),
     teamsPart(teams, overview, request),
   ];
   return { kind: 'page', title: 'Overview', current: 'overview', main, isLive: true };
@@ -72,15 +72,21 @@ function attentionPart({ attention }: Overview): Part {
     : html`<div class="ov-attention">${list(shown)}${rest.length === 0 ? undefined : fold(`${rest.length} more`, list(rest))}</div>`;
 }
 
-function trendPart({ trend, hasDecisions, incomplete }: Overview, request: OverviewRequest): Html {
+function trendPart(
+  { trend, hasDecisions, incomplete }: Overview,
+  request: OverviewRequest,
+  hasServer: boolean,
+): Html {
   if (!hasDecisions && incomplete.length === 0)
     return section(
       'No decisions yet',
       'Denials and waivers are charted here by day, and later by week.',
-      emptyPart(
-        'Record a check, or send admissions to this server:',
-        'countersign check . --env NAME --record record.json --key KEY',
-      ),
+      hasServer
+        ? emptyPart('Ask for the first change:', 'countersign deploy PATH…')
+        : emptyPart(
+            'Record a check, or send admissions to this server:',
+            'countersign check . --env NAME --record record.json --key KEY',
+          ),
     );
   const { unit, periods, finding, text } = trend;
   const bars = periods.map(({ from, denied, waived }) => ({
