@@ -9,6 +9,7 @@ import { listSet } from '../../../engine/record/set.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../../project/installation.ts';
 import { ADDRESSES } from '../../../ui/site/index.ts';
+import { ISSUER as GITLAB } from '../../attest/tokens/provider.ts';
 import { freePort } from '../../postgres/server.ts';
 import { plain } from '../../ui/approvals/world.ts';
 import { openClient } from '../../ui/client.ts';
@@ -38,6 +39,8 @@ beforeAll(async () => {
     ', require: [policy, record], deployers: [{issuer: shop, project: shop/web}], approvals: [{role: approver, count: 2, from: [approvers]}], breakGlass: {from: [approvers]}',
     `  - {name: work, issuer: '${ISSUER}', audience: ${CLIENT_ID}, kind: generic}
 login: {issuer: work, discovery: '${provider.discovery}', uses: [approval, break-glass], environments: ['*'], scopes: [groups], groups: {map: {sre: [approvers]}}}
+people:
+  - {name: alice, email: alice@shop.example, identities: [{issuer: '${GITLAB}', subject: '1'}]}
 `,
   );
   const project = read('server/countersign.yaml');
@@ -99,7 +102,7 @@ async function approveInBrowser(account: string, address: string): Promise<strin
 }
 
 it('members approve while the keys change, the requester does not, and the change verifies without the provider', async () => {
-  // Alice starts the job. She is in the group of approvers, and is not listed.
+  // Alice starts the job. She is in the group of approvers, and is listed because her job and her login have different issuers.
   const source = { name: 'web.yaml', bytes: Buffer.from(podOf('web')) };
   const request = {
     ...{ apiVersion: 'countersign.dev/v1alpha1', kind: 'CheckRequest', application: 'web' },
@@ -113,10 +116,10 @@ it('members approve while the keys change, the requester does not, and the chang
       ).toString(),
     );
   const { set, ...asked } = await asJob('/v1/changes', request);
-  expect(asked).toMatchObject({ state: 'waiting', requester: 'alice@shop.example' });
+  expect(asked).toMatchObject({ state: 'waiting', requester: 'alice' });
   const address = ADDRESSES.change('production', set);
   expect((await openClient(pages).logIn('gus')).status).toBe(403);
-  expect(await approveInBrowser('alice', address)).toContain('alice@shop.example requested the change');
+  expect(await approveInBrowser('alice', address)).toContain('alice requested the change');
   expect(await command('alice', 'approve', set, '--yes')).toMatchObject({
     exit: 2,
     err: expect.stringContaining('nobody approves their own change'),
