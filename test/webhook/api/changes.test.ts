@@ -77,6 +77,12 @@ it('the same objects from another person or commit are the same change, and its 
   await expect(desk.decide('alice', other)).rejects.toThrow('alice wrote the change');
 });
 
+it('an author whom only a repeated request names cannot approve', async () => {
+  await desk.ask(desk.as('alice'), 'written', [configMap('written')]);
+  const change = await desk.ask(desk.as('alice'), 'written', [configMap('written')], { authors: ['bob'] });
+  await expect(desk.decide('bob', change)).rejects.toThrow('bob wrote the change');
+});
+
 it('a superseded change takes no approval, and asking again does not bring it back', async () => {
   const old = await desk.ask(desk.as('alice'), 'twice', [configMap('twice', '1')]);
   await desk.decide('bob', old);

@@ -166,8 +166,11 @@ function repeatedBy(
     refuseDeniedSecrets({ decision, requested });
     return earlier;
   }
-  // A break-glass, or a rule that denies now, gives a waiting change another result.
-  if (state === 'waiting') return deniedBy(decision) === 'approvals' ? earlier : undefined;
+  // A break-glass, a rule that denies now, or a further author gives a waiting change another result.
+  const excluded = [earlier.asked.requester?.id, ...earlier.asked.authors];
+  const isUnchanged =
+    deniedBy(decision) === 'approvals' && requested.asked.authors.every((name) => excluded.includes(name));
+  if (state === 'waiting') return isUnchanged ? earlier : undefined;
   if (earlier.set !== decision.setDigest || state === 'denied' || state === 'expired') return undefined;
   const isLifted = state === 'rejected' && deniedBy(decision) !== 'rejection' && earlier === latest;
   return isLifted && !isInForce(facts.timeline, earlier.set) ? undefined : earlier;

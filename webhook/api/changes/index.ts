@@ -21,7 +21,7 @@ export { isChangesPath, openChangesEndpoint } from './endpoint.ts';
 
 /** The requested changes, for the web UI. */
 export interface Requests {
-  /** All changes, with the newest first. */
+  /** The latest changes of each environment, with the newest first. */
   list(): readonly ChangeSummary[];
   content(environment: string, set: string): Promise<SetContent | undefined>;
 }
@@ -37,6 +37,9 @@ export interface ChangesService extends Requests {
 
 /** Statements also arrive in the Project's folder and in other record sources, and a release that has failed is tried again. */
 const SWEEP_MS = 2_000;
+
+/** The states are computed in the thread that answers admissions. */
+const MOST_LISTED = 500;
 
 export function openChanges(options: ChangesOptions): ChangesService {
   const { place, signer, deliveries, log } = options;
@@ -95,7 +98,9 @@ export function openChanges(options: ChangesOptions): ChangesService {
     routes: openRoutes(context, { events, sweep }),
     list: () =>
       known()
-        .flatMap((facts) => facts.changes.map((one) => summaryOf(one, facts, {}, options)))
+        .flatMap((facts) =>
+          facts.changes.slice(0, MOST_LISTED).map((one) => summaryOf(one, facts, {}, options)),
+        )
         .sort((a, b) => b.time.localeCompare(a.time)),
     content: async (environment, set) => {
       const change = store.changes().find((one) => one.environment === environment && one.set === set);
