@@ -58,7 +58,7 @@ export type {
   SearchTerm,
 } from './ledger/search/index.ts';
 export { drainSpool, openSpooledLedger, type SizedLedger } from './ledger/spool/index.ts';
-export { isSignedBy, readCheckpoint, readWitness, type TrustedRoot } from './log/index.ts';
+export { readCheckpoint, readWitness, type TrustedRoot } from './log/index.ts';
 export {
   type AttestedSubject,
   generateKeyPair,

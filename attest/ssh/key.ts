@@ -19,7 +19,7 @@ export interface SshKey {
 }
 
 /** How one type of key is encoded, and how it signs. */
-export interface KeyKind {
+interface KeyKind {
   readonly read: (reader: WireReader) => webcrypto.JsonWebKey;
   /** The accepted signature algorithms, each with its digest. Ed25519 has none. */
   readonly algorithms: ReadonlyMap<string, string | null>;

@@ -4,8 +4,7 @@
 // - job_facts.ts gives GitLab's and GitHub's claims the same form.
 // - once.ts accepts each token once; uses.ts records used tokens on disk (use_store.ts, uses_worker.ts).
 // `fetchJwks` downloads an issuer's key set, and `mergeJwks` adds its signing keys to a stored set.
-export { MAX_TOKEN_CHARACTERS } from './compact.ts';
 export { fetchedKeyring, fetchJwks, fixedKeyring, KEYRING_TIMES, type Keyring } from './keyring.ts';
 export { mergeJwks } from './keys.ts';
 export { type TokenUses, useOnce } from './once.ts';
-export { type TokenIssuer, type TokenVerdict, type VerifiedToken, verifyToken } from './token.ts';
+export { type TokenIssuer, type VerifiedToken, verifyToken } from './token.ts';

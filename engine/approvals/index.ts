@@ -60,7 +60,7 @@ export {
   type SignedOf,
   type StatementFile,
 } from './signed.ts';
-export { isSignerAmong, type Signer } from './signers.ts';
+export { isSignerAmong } from './signers.ts';
 export {
   type Predicates,
   predicateTypeOfKind,

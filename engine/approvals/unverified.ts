@@ -27,11 +27,7 @@ export const RESTRICTING_KINDS: ReadonlySet<StatementKind> = new Set([
 ]);
 
 /** Kinds of statements that take effect on earlier decisions. */
-export const RETROACTIVE_KINDS: ReadonlySet<StatementKind> = new Set([
-  'revocation',
-  'set-revocation',
-  'rejection',
-]);
+const RETROACTIVE_KINDS: ReadonlySet<StatementKind> = new Set(['revocation', 'set-revocation', 'rejection']);
 
 /** Whether a statement revokes a rejection. Such a revocation allows more, while every other revocation restricts. */
 export const liftsRejection = ({

@@ -41,7 +41,7 @@ export function keygenAccepts(folder: string, signature: Buffer, message: Uint8A
 export const lineOf = (type: string, ...fields: readonly (string | Uint8Array)[]): string =>
   `${type} ${wireStrings(type, ...fields).toString('base64')}`;
 
-export function mpint(bytes: Buffer): Buffer {
+function mpint(bytes: Buffer): Buffer {
   const digits = bytes.subarray(bytes.findIndex((byte) => byte !== 0));
   return digits.readUInt8() < 0x80 ? digits : Buffer.concat([Buffer.of(0), digits]);
 }

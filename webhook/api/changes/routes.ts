@@ -36,7 +36,7 @@ import {
 } from './context.ts';
 import { allowRollback, takeStatement } from './statements.ts';
 
-export interface RouteRequest {
+interface RouteRequest {
   readonly identity: Identity;
   /** The part of the path that names a change or an application. */
   readonly name: string;
