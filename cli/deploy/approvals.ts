@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { waitAtMost } from '../../base/async.ts';
 import { codeOf, messageOf } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
+import { idOf } from '../../engine/delivery/request/state.ts';
 import type { ChangeView } from '../../engine/delivery/request/view.ts';
 import { readChange } from '../server/changes.ts';
 import { TRANSIENT_ERRORS } from '../wait/follow.ts';
@@ -49,7 +50,11 @@ export async function awaitRelease(
   const next = async ({ view, set, content }: Change): Promise<Change> => {
     const later = await readChange(server, set, { environment: environment.name, after: view.version });
     isAway = false;
-    return later.state === 'expired' ? ask() : changeOf(later, content.objects, run);
+    if (later.state !== 'expired') return changeOf(later, content.objects, run);
+    const renewed = await ask();
+    if (renewed.set !== set)
+      io.err(`note: the change has expired, and is now change ${idOf(renewed)}; approvers need that id\n`);
+    return renewed;
   };
   for (;;) {
     const { state, isKnown } = change.view;

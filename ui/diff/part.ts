@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders the diff between a change and the previous allowed one as HTML. A large diff has several pages, and `view` selects one: by kind,
 // by list (such as deleted objects) or by object. Everything left out is linked, because an approver signs for all objects of the set.
+
+import type { DiffLine } from '../../reports/html/parts/diff.ts';
 import {
   capitalised,
   diffLinesPart,
@@ -63,7 +65,7 @@ export function diffPart(diff: Diff, address = ''): Part {
       return objectPart(object, open <= OPEN_LINES || diff.view.object !== undefined, shown);
     });
   const removed = [namesPart(shown, 'deleted'), namesPart(shown, 'gone')];
-  return html`<div class="stack" id="${ANCHOR}"><p>${basePart(shown)}</p>${kindsPart(shown)}${viewPart(shown)}<div class="folds">${removed}${folds}${namesPart(shown, 'same')}</div>${furtherPart(shown, 'lines', folds.length)}${leftPart(shown)}${coverPart(shown)}</div>`;
+  return html`<div class="stack" id="${ANCHOR}"><p>${basePart(shown)}</p>${kindsPart(shown)}${viewPart(shown)}<div class="folds">${removed}${folds}${namesPart(shown, 'same')}</div>${furtherPart(shown, 'lines', folds.length)}${leftPart(shown)}${unseenPart(shown)}${coverPart(shown)}</div>`;
 }
 
 /** Counts all objects by kind, whatever the view shows. A few objects need no table. */
@@ -177,6 +179,19 @@ function leftPart({ counts, objects, view }: DiffWithAddress): Part {
       : [`The links above lead to ${plural(all - whole - unknown, 'more object')}.`]),
   ];
   return html`<p class="note"><b>This page shows the lines of ${whole.toLocaleString('en-US')} of ${plural(all, 'new or changed object')} in full.</b> ${reasons.join(' ')} An approval covers all of them.</p>`;
+}
+
+const CUT = /… \(\d+ more characters\)/;
+
+/** A warning that is always visible: a requester could put a script into a value that this page hides or cuts. */
+function unseenPart({ objects, set }: DiffWithAddress): Part {
+  const isUnseen = ({ kind, text }: DiffLine): boolean =>
+    kind === 'added' && (text.includes(HIDDEN) || CUT.test(text));
+  const names = objects
+    .filter(({ id, lines = [] }) => !id.startsWith('/Secret/') && lines.some(isUnseen))
+    .map(({ id }) => objectLabel(id));
+  if (names.length === 0) return undefined;
+  return html`<p class="note"><b>New values of ${names.join(', ')} are hidden or cut on this page.</b> An approval covers them whole: read them in the manifests, or with <code>countersign approve ${set.slice(0, 12)} --all</code>.</p>`;
 }
 
 /** The footnote that says what the digest of the set covers, and whether values are hidden. */

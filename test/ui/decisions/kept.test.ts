@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readArchive } from '../../../engine/archive/index.ts';
 import { html } from '../../../reports/html/html.ts';
+import { HIDDEN } from '../../../reports/html/yaml/index.ts';
 import { readRecorded } from '../../../reports/ledger/recorded.ts';
 import { compareSets } from '../../../ui/diff/compare.ts';
 import { diffPart } from '../../../ui/diff/index.ts';
@@ -122,6 +123,17 @@ describe('a diff', () => {
     expect(diffHtml(diff)).toContain(
       'shows the lines of 0 of 3 new or changed objects in full.</b> Only digests are known of 3 objects',
     );
+  });
+
+  it.each([
+    ['/ConfigMap/shop/script', `run: ${'x'.repeat(1000)}… (20 more characters)`, true],
+    ['/ConfigMap/shop/script', `password: ${HIDDEN}`, true],
+    ['/Secret/shop/script', `password: ${HIDDEN}`, false],
+  ])('warns if a new value of %s is hidden or cut, unless it is a Secret', (id, text, warns) => {
+    const diff = compareSets({ state: join(root, 'elsewhere'), now: { decision: decisionOf('bad') } });
+    const objects = [{ id, state: 'new', digest: '0', lines: [{ kind: 'added', text }] }] as const;
+    const shown = diffHtml(diff.kind === 'compared' ? { ...diff, objects } : diff);
+    expect(shown.includes('shop/script are hidden or cut on this page')).toBe(warns);
   });
 
   it('shows deletions first, and links to those that do not fit', () => {
