@@ -112,7 +112,7 @@ export const greetingOf = async ({ stage }: Scene): Promise<unknown> =>
  */
 export async function approveAndApply(scene: Scene, deploy: Started): Promise<string> {
   const id = await idOf(deploy);
-  await approve(scene.bob, id, ['waits for 1 more']);
+  await approve(scene.bob, id, ['waits for carol']);
   await printed(deploy, /1 of 2 approvals, by bob; waiting for carol/);
   const answeredMs = await approve(scene.carol, id, ['is released']);
   await deploy.end(0, [`applied: change ${id} is stored and ready in production`]);

@@ -78,7 +78,7 @@ async function removedKey(scene: Scene, id: string, deploy: Started): Promise<un
   await alice.run('countersign install');
   await bob.run(withFlags(README.approve(id), '--yes'), 5, ['belongs to nobody']);
   await share(scene);
-  await approve(carol, id, ['waits for 1 more']);
+  await approve(carol, id, ['waits for bob']);
   await printed(deploy, /1 of 2 approvals, by carol;/);
   expectSame('greeting', await greetingOf(scene), 'Hello');
   await bob.run(`ssh-add '${file}'`);

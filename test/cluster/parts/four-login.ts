@@ -109,7 +109,7 @@ async function approveByLogin(bob: Person, id: string): Promise<void> {
   running.type('y');
   const [, second = ''] = await printed(running, /\[y\/N\].*log in at (\S+)\n/s);
   await browser.get(second);
-  await running.end(0, ['waits for 1 more']);
+  await running.end(0, [`change ${id} waits for `]);
 }
 
 async function approveInBrowser(link: string): Promise<void> {
