@@ -4,6 +4,7 @@
 import { shellWord } from '../../base/escape/shell.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
+import { serverFor } from '../../engine/config/server.ts';
 import { ADOPTED } from '../../engine/delivery/situation.ts';
 
 export interface NextStepsOptions {
@@ -15,8 +16,8 @@ export interface NextStepsOptions {
 }
 
 /**
- * Numbers the steps: review, protect the environment, approve, check and sign, publish. The commands name `folder/*.yaml`, because in a
- * whole folder `check` would render the Flux and Argo CD objects.
+ * Numbers the steps: review and deploy. Without a server they are: review, protect the environment, approve, check and sign, publish.
+ * The commands name `folder/*.yaml`, because in a whole folder `check` would render the Flux and Argo CD objects.
  */
 export function adoptionSteps({ project, projectFile, environment, folder }: NextStepsOptions): string {
   const own = projectFile === undefined ? '' : ` --project ${shellWord(projectFile)}`;
@@ -26,8 +27,14 @@ export function adoptionSteps({ project, projectFile, environment, folder }: Nex
   const target = (project.recordSources ?? []).length > 0 ? '' : ' oci://REGISTRY/REPOSITORY';
   // Approvals and records are bound to the Project, so it must be changed first.
   const protect = `add to environment ${JSON.stringify(environment.name)} in the Project: require: [policy, record], enforceRecord: warn`;
-  const steps = [
-    `review ${folder}/, and remove what should not run`,
+  const review = `review ${folder}/, and remove what should not run`;
+  if (isProtected(environment) && serverFor(project, environment) !== undefined)
+    return numbered([
+      `${review} and what you deploy from its own manifests`,
+      `ask for the approvals; what runs stays as it is:\n     countersign deploy ${objects} --application ${ADOPTED}`,
+    ]);
+  return numbered([
+    review,
     ...(isProtected(environment) ? [] : [protect]),
     ...rules.map(
       ({ role, count, from }) =>
@@ -35,6 +42,8 @@ export function adoptionSteps({ project, projectFile, environment, folder }: Nex
     ),
     `check and sign:\n     countersign check ${objects} --application ${ADOPTED} --record ${record} --bundle ${bundle} --key KEY`,
     `publish, which brings the set into force:\n     countersign publish ${bundle}${target}${own}`,
-  ];
-  return `next:\n${steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('')}`;
+  ]);
 }
+
+const numbered = (steps: readonly string[]): string =>
+  `next:\n${steps.map((step, index) => `  ${index + 1}. ${step}\n`).join('')}`;

@@ -10,6 +10,7 @@ import { hostOf } from '../io.ts';
 import { objectName } from '../people/sets/change_text.ts';
 import type { WriteResult } from './cluster.ts';
 import { ApplyError, type InCluster, type Objects } from './deployment.ts';
+import { takeoverPatch } from './managers.ts';
 import { inApplyOrder, isHookObject } from './objects.ts';
 
 /** The writes of a change. */
@@ -22,8 +23,13 @@ type Refusal = WriteResult & { readonly id: string };
 
 const AT_ONCE = 8;
 const IMMUTABLE = /immutable|may not change|updates to \w+ spec|cannot change roleRef/;
+const RETRY = 'next: remove the cause, and run this command again';
 const RECREATE =
   'next: delete the object with kubectl, which the approved change permits, and run this command again';
+
+/** Server-side apply refuses a list with a repeated key, and keeps defaults that contradict a new value. */
+const NOT_MERGED = /duplicate entries for key|may not be (?:specified|used) when/;
+const BY_KUBECTL = 'if only server-side apply refuses the object, add: -- kubectl apply -f -';
 
 async function refusedDryRuns(
   { objects, deletes }: Writes,
@@ -85,18 +91,37 @@ export async function refuseUnappliable(
     const isUnsure =
       isByHelm &&
       (status >= 500 || status === 400 || (status === 422 && (await run.cluster.read(id)) !== undefined));
-    if (isImmutable || isUnsure) continue;
+    const live = status === 422 ? await run.cluster.read(id) : undefined;
+    // The fields of kubectl may be the cause, and are removed only after the approvals.
+    if (isImmutable || isUnsure || takeoverPatch(live) !== undefined) continue;
     throw new ClusterError(
       'CLUSTER_REFUSED',
       `the change could not be applied, so nobody is asked: ${lineOf(refusal)}`,
       {
         hint: [401, 403].includes(status)
           ? 'use a kubeconfig with this right, or let Flux or Argo CD apply the change with --gitops'
-          : 'correct the object or prepare the cluster, then run this command again',
+          : `correct the object or prepare the cluster, then run this command again${!isByHelm && NOT_MERGED.test(message) ? `; ${BY_KUBECTL}` : ''}`,
       },
     );
   }
   return denied;
+}
+
+/** A controller may write the status between the read and the patch. */
+const TAKEOVER_TRIES = 5;
+
+/** Becomes the manager of the fields that kubectl has written. No value changes. Rejects with {ApplyError} */
+export async function takeOver(objects: Objects, { cluster }: Pick<InCluster, 'cluster'>): Promise<void> {
+  const take = async (id: string, tries = 1): Promise<void> => {
+    const patch = takeoverPatch(await cluster.read(id));
+    const result = patch && (await cluster.patch(id, patch));
+    if (result === undefined || result.isDone) return;
+    if (result.status === 409 && tries < TAKEOVER_TRIES) return take(id, tries + 1);
+    throw new ApplyError('cluster', lineOf({ id, ...result }), [RETRY]);
+  };
+  const ids = [...objects.keys()];
+  for (let start = 0; start < ids.length; start += AT_ONCE)
+    await Promise.all(ids.slice(start, start + AT_ONCE).map((id) => take(id)));
 }
 
 /** Tries all writes of an approved change as dry runs. Rejects with {ApplyError} */
@@ -135,9 +160,6 @@ export async function write({ objects, deletes }: Writes, { cluster, stopped }: 
       await sleep(DEFINITION_PAUSE_MS);
       result = await send();
     }
-    if (!result.isDone)
-      throw new ApplyError('cluster', lineOf({ id, ...result }), [
-        'next: remove the cause, and run this command again',
-      ]);
+    if (!result.isDone) throw new ApplyError('cluster', lineOf({ id, ...result }), [RETRY]);
   }
 }

@@ -6,6 +6,7 @@ import { parseStrict } from '../../base/json/strict.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
 import type { ApiRequest, ClusterApi } from '../../kube/index.ts';
 import { apiPathOf, type Resource, resourcesIn, resourcesOf } from '../../kube/resources.ts';
+import { MANAGER } from './managers.ts';
 
 /** The API server's response to a write. The status is 0 if the cluster does not have the kind. */
 export interface WriteResult {
@@ -95,11 +96,11 @@ export function clusterObjects(api: ClusterApi, context: string | undefined): Cl
     apply: async (id, json, isDryRun = false) =>
       write(
         await pathOf(id, String(at(parseJsonBytes(json), 'apiVersion'))),
-        `fieldManager=countersign&force=true${dryRun(isDryRun)}`,
+        `fieldManager=${MANAGER}&force=true${dryRun(isDryRun)}`,
         { method: 'PATCH', contentType: 'application/apply-patch+yaml', body: json },
       ),
     patch: async (id, json) =>
-      write(await pathOf(id), 'fieldManager=countersign', {
+      write(await pathOf(id), `fieldManager=${MANAGER}`, {
         method: 'PATCH',
         contentType: 'application/merge-patch+json',
         body: json,

@@ -3,7 +3,7 @@
 import { splitObjectId } from '../../engine/delivery/ids.ts';
 import { ClusterError } from '../../kube/error.ts';
 import { UsageError } from '../exit.ts';
-import { refuseUnappliable, tryWrites, type Writes, write } from './apply.ts';
+import { refuseUnappliable, takeOver, tryWrites, type Writes, write } from './apply.ts';
 import { type Apply, ApplyError, type Deployment, type InCluster, type Objects } from './deployment.ts';
 import { withEncodedSecrets } from './objects.ts';
 import { isInstalled, runProgram } from './program.ts';
@@ -40,6 +40,7 @@ export async function prepareDelivery({ objects, deletes }: Writes, run: Deploym
   await refuseUnappliable({ objects: encoded, deletes }, here);
   return async (change) => {
     const writes = { objects: encoded, deletes: change.deletes };
+    await takeOver(encoded, here);
     await tryWrites(writes, here);
     await write(writes, here);
   };

@@ -3,6 +3,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { refuseUnbundled } from '../../engine/delivery/bundle/files.ts';
+import { ADOPTED } from '../../engine/delivery/situation.ts';
 import { objectId } from '../../engine/index.ts';
 import {
   type Document,
@@ -21,6 +22,7 @@ import { refusalOf } from '../../project/discover/rendering.ts';
 import { type ReadSet, readSet } from '../check/server/check.ts';
 import { UsageError } from '../exit.ts';
 import { isExcludedBy } from '../flags/search.ts';
+import { adopting } from './adopted.ts';
 import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
 import type { Deployment, Objects, Plan } from './deployment.ts';
 import { type RenderedChart, renderForRelease } from './helm/upgrade.ts';
@@ -65,9 +67,11 @@ export async function planChange(run: Deployment, builtIn: Renderer): Promise<Pl
       ...new Set([...stated, ...(objects.size === 0 ? [] : leftBehind(run.current?.objects, objects))]),
     ],
   };
+  const isAdoption = run.application === ADOPTED && !isDelegated(run) && stated.length === 0;
+  const prepare = () => (isAdoption ? adopting(objects, inCluster(run)) : prepareDelivery(writes, run));
   return {
     read,
-    apply: await (helm?.prepare(writes) ?? prepareDelivery(writes, run)),
+    apply: await (helm?.prepare(writes) ?? prepare()),
     ask: () => askFor(read, run),
   };
 }

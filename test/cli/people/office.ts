@@ -25,7 +25,8 @@ const GROUPS = { alice: ['approvers'], bob: ['approvers'], carol: ['approvers'],
 
 const LAUNCHER = fileURLToPath(new URL('../../../cli/launcher.cjs', import.meta.url));
 const RULES =
-  'package main\n\ndeny_word contains "the text is forbidden" if input.data.text == "forbidden"\n';
+  'package main\n\ndeny_word contains "the text is forbidden" if input.data.text == "forbidden"\n' +
+  '\nwarn_password contains "the password is known" if input.stringData.password == "changeme"\n';
 
 const environmentOf = (name: string, namespace: string, approvals: readonly object[]) => ({
   ...{ name, tier: 'production', namespaces: [namespace], require: ['policy', 'record'] },
