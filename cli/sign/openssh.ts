@@ -78,6 +78,7 @@ export async function keygenSign(
     const args = ['-Y', 'sign', '-n', namespace, '-f', file ?? publicFile, messageFile];
     const { status, err } = await runKeygen(args, key, request.passphrase, io);
     if (status !== 0 && /incorrect passphrase/i.test(err)) return 'locked';
+    if (status !== 0 && file !== undefined) refuseLineEnds(file);
     if (status !== 0) throw failed(key, status === null ? 'it did not finish in time' : err);
     const signature = unarmour(readFileSync(`${messageFile}.sig`, 'utf8'), 'SSH SIGNATURE');
     if (signature !== undefined && verifySshSignature(signature, message, namespace)?.line === key.line)
@@ -114,6 +115,19 @@ async function runKeygen(
       cause,
     });
   }
+}
+
+/** Editors and the variables of a pipeline change line ends, and OpenSSH then reports a missing file. @throws {AttestError} KEY_UNREADABLE */
+function refuseLineEnds(file: string): void {
+  const text = orUndefined(() => readFileSync(file, 'utf8')) ?? '';
+  if (!/\r|-$/.test(text)) return;
+  throw new AttestError(
+    'KEY_UNREADABLE',
+    `OpenSSH cannot read the line ends of SSH key ${JSON.stringify(file)}`,
+    {
+      hint: 'end each line of the file with LF instead of CRLF, including the last line',
+    },
+  );
 }
 
 function failed({ fingerprint }: SshKey, output: string): AttestError {
