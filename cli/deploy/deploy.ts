@@ -2,7 +2,8 @@
 // `countersign deploy`: asks for a change, waits for its approvals, applies it, and confirms it.
 // - plan.ts, rollback.ts and remove.ts find out what to ask for and how to apply it. They only read and make dry runs.
 // - request.ts asks the server, with the links of links.ts, and approvals.ts waits.
-// - delivery.ts chooses the way: the user's Helm (helm/upgrade.ts), a program (program.ts), or server-side apply (apply.ts, objects.ts, cluster.ts).
+// - delivery.ts chooses the way: the user's Helm (helm/upgrade.ts), a program (program.ts), or server-side apply (apply.ts, objects.ts, cluster.ts,
+//   managers.ts). adopted.ts is for the files of `countersign adopt`.
 // - follow.ts waits until the change is ready, record.ts writes its record, and report.ts prints.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +32,7 @@ import { awaitRelease } from './approvals.ts';
 import { type ClusterObjects, clusterObjects } from './cluster.ts';
 import { isDelegated } from './delivery.ts';
 import { ApplyError, type Deployment, type Plan } from './deployment.ts';
-import { applicationOf, DEPLOY_FLAGS } from './flags.ts';
+import { applicationOf, DEPLOY_FLAGS, isBareRollback } from './flags.ts';
 import { followChange, gitOpsTargets } from './follow.ts';
 import { planChange } from './plan.ts';
 import { programsEnded } from './program.ts';
@@ -39,7 +40,7 @@ import { keepRecord } from './record.ts';
 import { planRemoval } from './remove.ts';
 import { type Outcome, showChange, showResult } from './report.ts';
 import { provedSet } from './request.ts';
-import { planRollback } from './rollback.ts';
+import { onlyApplication, planRollback } from './rollback.ts';
 
 export const deploy: Command = {
   name: 'deploy',
@@ -101,7 +102,7 @@ async function withDeployment(
   targets: readonly ReportTarget[],
 ): Promise<ExitCode> {
   const { args, io } = start;
-  const application = applicationOf(args);
+  const named = isBareRollback(args) ? undefined : applicationOf(args);
   // These report a wrong value before anything is read.
   durationOf(args, 'timeout', '1h');
   layoutOf(args, () => []);
@@ -123,6 +124,7 @@ async function withDeployment(
   let cluster: ClusterObjects | undefined;
   try {
     cluster = await openCluster({ args, io, server });
+    const application = named ?? (await onlyApplication(server, environment.name));
     const sets = await readApplication(server, environment.name, application);
     const [current, previous, undone] = [sets.current, sets.previous, sets.undone].map(
       (one) => one && provedSet(one, { server, environment, application, io }),

@@ -36,9 +36,9 @@ export const DEPLOY_FLAGS: Flags = {
       multiple: true,
       help: 'person who wrote the change; their approval never counts',
     },
-    'no-wait': { help: 'end with exit code 7 while approvals are missing; the same command continues later' },
     remove: { help: 'delete the application, with the same approvals as any change' },
   }),
+  'no-wait': { help: 'end with exit code 7 while approvals are missing; the same command continues later' },
   rollback: {
     value: 'ID',
     bare: PREVIOUS,
@@ -86,6 +86,10 @@ export const DEPLOY_FLAGS: Flags = {
   }),
   ...withTopic('the server and the cluster', SERVER_FLAGS),
 };
+
+/** Whether the command line asks for a rollback and leaves the application open. */
+export const isBareRollback = (args: Args): boolean =>
+  args.has('rollback') && args.positionals.length === 0 && !['application', 'release', 'from'].some(args.has);
 
 /** `--application`, else the release, else the name of the only path. @throws {UsageError} */
 export function applicationOf(args: Args): string {

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // `deploy --rollback`: returns to the application's previous set. After a rollback the same command stays with that set, so an interrupted run
 // is finished, and never goes back twice.
+import { parseStrict } from '../../base/json/strict.ts';
+import { firstFew } from '../../base/text.ts';
 import { restsOnRecord, statementsBehind } from '../../engine/delivery/bundle/behind.ts';
 import { isSecretId } from '../../engine/delivery/drift/inspection.ts';
 import { isDefinitionId } from '../../engine/delivery/ids.ts';
 import { idOf } from '../../engine/delivery/request/state.ts';
+import { isSummary } from '../../reports/summary/shape.ts';
 import { UsageError } from '../exit.ts';
-import { readStatements, requestRollback } from '../server/changes.ts';
+import { listChanges, readStatements, requestRollback } from '../server/changes.ts';
+import type { Server } from '../server/server.ts';
 import { type Writes, write } from './apply.ts';
 import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
 import type { Apply, Change, Deployment, InCluster, Plan, ProvedSet } from './deployment.ts';
@@ -24,6 +28,31 @@ import { streamSource } from './helm/render.ts';
 import { undoFields } from './helm/resume.ts';
 import { isHookObject, leftBehind, only, withLiveValues } from './objects.ts';
 import { allowedSet } from './request.ts';
+
+/**
+ * The only application of an environment. The recent changes alone could hide an older application, so the overview must agree.
+ * Rejects with {UsageError} if there is none, or there may be several
+ */
+export async function onlyApplication(server: Server, environment: string): Promise<string> {
+  const recent = await listChanges(server, environment);
+  const path = `/v1/reports/summary?${new URLSearchParams({ environment })}`;
+  const summary = await server.call({ path, resultName: 'summary' }).then(
+    (bytes) => parseStrict(bytes)?.value,
+    () => undefined,
+  );
+  const running =
+    isSummary(summary) && summary.incomplete.length === 0
+      ? (summary.environments.find(({ name }) => name === environment)?.changes?.running ?? [])
+      : [];
+  const names = new Set(running.map((one) => recent.find(({ set }) => set === one.set)?.application));
+  const [only] = names;
+  if (names.size === 1 && only !== undefined) return only;
+  const known = [...new Set(recent.map(({ application }) => JSON.stringify(application)))];
+  throw new UsageError(
+    'the application needs a name',
+    `add --application NAME${known.length === 0 ? '' : `; recently changed: ${firstFew(known, 10)}`}`,
+  );
+}
 
 /** Rejects with {UsageError} if there is nothing to return to; {ClusterError} CLUSTER_* */
 export async function planRollback(run: Deployment): Promise<Plan> {

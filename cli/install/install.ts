@@ -21,7 +21,7 @@ import { namespaceOf } from './cluster/owner.ts';
 import { printManifests } from './cluster/print.ts';
 import { settingsOf } from './cluster/settings.ts';
 import { projectFiles } from './files.ts';
-import { hasLocalServer, localPlace, removeLocal } from './local/index.ts';
+import { belongsHere, localPlace, removeLocal } from './local/index.ts';
 import type { Run } from './place.ts';
 import { installAt } from './steps.ts';
 import { TIMEOUT_SECONDS } from './wait.ts';
@@ -130,7 +130,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   }
   try {
     const target = { ...inCluster(reached.uid), ...reached };
-    const isLocal = args.has('local') || (hasLocalServer(target) && !Object.keys(CHART_FLAGS).some(args.has));
+    const isLocal = args.has('local') || (belongsHere(target) && !Object.keys(CHART_FLAGS).some(args.has));
     if (args.has('remove')) {
       refuseOtherCluster(target);
       await confirmRemoval(target);

@@ -36,6 +36,8 @@ export interface Place {
   readonly plan: string;
   /** The text of the Project that the server has now. */
   readonly installed: string | undefined;
+  /** The text of the last Project of a server that was removed, if it is known. */
+  readonly removed?: string | undefined;
   readonly address: Pick<ServerSettings, 'url' | 'service'>;
   /** The address of the web UI in a browser. */
   readonly uiUrl: string;

@@ -38,10 +38,10 @@ export async function installAt(place: Place, file: string, run: Run): Promise<E
     ...(cluster === undefined ? [] : [`--cluster=${cluster}`]),
   ]);
   await loadPolicies(doctorArgs, run);
-  const installed = orUndefined(() =>
-    readProject({ name: file, bytes: Buffer.from(place.installed ?? '') }, reader),
+  const [installed, removed] = [place.installed, place.removed].map((text) =>
+    orUndefined(() => readProject({ name: file, bytes: Buffer.from(text ?? '') }, reader)),
   );
-  const survey = await surveyCluster(run, installed);
+  const survey = await surveyCluster(run, installed, removed);
   say([`cluster: ${api.server}`, ...foundLines(survey)]);
   const entries = await settleEntries(survey, run);
 

@@ -43,7 +43,7 @@ export function projectContext(args: Args, io: Io): ProjectContext {
   if (context !== undefined) return context;
   throw new UsageError(
     'there is no Project',
-    'go to the folder that has countersign.yaml, or name the file with --project FILE; countersign init creates a new one',
+    'go to the folder that has countersign.yaml, or name the file with --project FILE; if a colleague has just added it, run git pull',
   );
 }
 

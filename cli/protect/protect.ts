@@ -21,6 +21,7 @@ import { patchDocument } from './patch.ts';
 import { type Protection, plan } from './plan.ts';
 import { refuseUnusable, warnOfJobs, warnOfOverlaps, warnOfSettings } from './review.ts';
 import type { Settings } from './roles.ts';
+import { ROLE } from './roles.ts';
 import { nextLine, summaryLines } from './summary.ts';
 import { showAndWrite } from './write.ts';
 
@@ -42,7 +43,10 @@ export const protect: Command = {
       multiple: true,
       help: 'who approves changes, such as gitlab:bob,gitlab:carol',
     },
-    need: { value: 'N', help: 'how many approvals a change needs; nobody approves their own change' },
+    need: {
+      value: 'N',
+      help: 'how many approvals a change needs (default: as before); nobody approves their own change',
+    },
     deployers: {
       value: 'PEOPLE',
       multiple: true,
@@ -140,7 +144,7 @@ const NAMESPACE =
   /^(?:[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?|(?:[a-z0-9][-a-z0-9]*)?\*(?:[-a-z0-9]*[a-z0-9])?)$/;
 const EXAMPLE = 'for example: countersign protect shop --approvers gitlab:bob,gitlab:carol --need 2';
 
-function protectionOf(args: Args, { forges = [] }: Project, io: Io): Protection {
+function protectionOf(args: Args, { forges = [], environments }: Project, io: Io): Protection {
   const namespaces = [...new Set(args.positionals.flatMap((one) => one.split(',')))];
   if (namespaces.length === 0) throw new UsageError('no namespace is given', EXAMPLE);
   const malformed = namespaces.find((one) => !NAMESPACE.test(one));
@@ -154,9 +158,14 @@ function protectionOf(args: Args, { forges = [] }: Project, io: Io): Protection 
       'the webhook never evaluates kube-system, so that a cluster can recover',
       'leave it out',
     );
-  const missing = ['approvers', 'need'].find((flag) => !args.has(flag));
-  if (missing !== undefined) throw new UsageError(`--${missing} is missing`, EXAMPLE);
-  const need = args.text('need') ?? '';
+  if (!args.has('approvers')) throw new UsageError('--approvers is missing', EXAMPLE);
+  const present = environments.find(
+    (one) =>
+      namespaces.every((name) => one.namespaces?.includes(name)) &&
+      (args.text('env') ?? one.name) === one.name,
+  );
+  const need = args.text('need') ?? present?.approvals?.find(({ role }) => role === ROLE)?.count.toString();
+  if (need === undefined) throw new UsageError('--need is missing', EXAMPLE);
   if (!/^[1-9]\d?$/.test(need))
     throw new UsageError(`--need ${JSON.stringify(need)} must be a number from 1 to 99`, EXAMPLE);
   const members = (flag: string) =>

@@ -27,8 +27,11 @@ export function showAndWrite(
       hint: 'run the command again',
     });
   writeOutputFile(file, after);
-  io.out(visible(unifiedDiff(file, plain(before), plain(after))));
+  io.out(visible(unifiedDiff(file, plain(before), plain(after)).replace(WHOLE_PEM, '$1($2, not shown)')));
   io.out(`\n${before === '' ? 'created' : 'updated'} ${oneLine(file)}\n`);
 }
+
+/** A key or certificate whose lines are all added, all removed or all kept. One that is replaced stays visible. */
+const WHOLE_PEM = /^([ +-] +)-----BEGIN ([A-Z ]+)-----\n(?:\1[\w+/=]+\n)+\1-----END \2-----$/gm;
 
 const plain = (text: string): string => text.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');

@@ -92,7 +92,7 @@ function environmentEntries(
         ? none(
             running.length === 0 ? 'nothing yet' : 'not in this ledger; status --at TIME names the approvers',
           )
-        : `${last.name}, by ${approversText(last) || 'the rules'}, ${between(last.time, time)} ago`,
+        : `${last.name}, by ${approversText(last) || 'the rules'}, ${between(last.time, time)} ago${last.stage === 'rolled-back' ? '; it was rolled back' : ''}`,
     ],
     ...(waits.length > 0 ? waits : [['waits', none('nothing')] as const]),
     ...someOf(blocked, ({ name, note }) => ['blocked', `${name}: ${note}`, YELLOW]),

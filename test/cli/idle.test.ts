@@ -283,7 +283,8 @@ const ALWAYS: Readonly<Record<string, string>> = {
   'report sample': 'env from to count seed changes trust state project ledger out key',
   'report vsa': 'trust project env cluster key state ledger out',
   'verify change': 'project env cluster at approvals no-policies format',
-  deploy: 'file env project application reason rollback timeout bundle format all group exclude gitops',
+  deploy:
+    'file env project application reason no-wait rollback timeout bundle format all group exclude gitops',
   wait: 'env project cluster timeout grace format server trust flux argo-cd ready',
   install: 'local remove project cluster kubeconfig context timeout',
   demo: 'keep projects no-open',

@@ -32,9 +32,13 @@ import {
   textOf,
 } from './process.ts';
 
-/** Whether this machine has a server for the cluster. */
-export const hasLocalServer = ({ io, uid }: Pick<Run, 'io' | 'uid'>): boolean =>
-  readLaunch(localFolder(io, uid)) !== undefined;
+/** Whether this machine has the cluster's server, or had the one that the Project still names. */
+export function belongsHere({ io, uid, pinned }: Pick<Run, 'io' | 'uid' | 'pinned'>): boolean {
+  const folder = localFolder(io, uid);
+  if (readLaunch(folder) !== undefined) return true;
+  const kept = textOf(join(folder, 'project', PROJECT_FILE)) ?? '';
+  return pinned?.url !== undefined && pinned.service === undefined && kept.includes(pinned.url);
+}
 
 export async function localPlace(run: Run): Promise<Place> {
   const { args, io, api, uid, found } = run;
@@ -59,9 +63,11 @@ export async function localPlace(run: Run): Promise<Place> {
   const argv = await serveArguments(run, { called, listen, port }, folder);
   const url = `https://${listen === '0.0.0.0' ? '127.0.0.1' : listen}:${port}`;
   const keys = await localKeys(folder, run);
+  const logText = (): string => textOf(logFileOf(folder)) ?? '';
   return {
     plan: `${earlier === undefined ? 'start' : 'update'} the server on this machine, which the cluster calls at ${called}:${port}`,
     installed: configuration === undefined ? undefined : textOf(join(project, PROJECT_FILE)),
+    ...(configuration === undefined && { removed: textOf(join(project, PROJECT_FILE)) }),
     address: { url },
     uiUrl: `http://127.0.0.1:${port + 1}`,
     keys,
@@ -80,6 +86,7 @@ export async function localPlace(run: Run): Promise<Place> {
           await api.ask({ method: 'DELETE', path: CONFIGURATION });
         if (!isKept) await stopServer(folder, run);
         copyProject(project, files, found);
+        const logged = isKept ? 0 : logText().length;
         const hasEnded = isKept
           ? () => false
           : await startServer(folder, { called, listen, port, argv, fixed }, io);
@@ -92,6 +99,12 @@ export async function localPlace(run: Run): Promise<Place> {
                 ...progressOf('the server', readReport(textOf(join(folder, REPORT_FILE))), files.revision),
               },
         );
+        // The web UI starts last. Until then the log has only the link of an earlier start.
+        await waitFor(run, async () =>
+          isKept || hasEnded() || logText().includes('pages on ', logged)
+            ? { done: true }
+            : { waiting: 'the web UI is starting', hint },
+        );
         return { ...keys, key, log };
       },
     giveUp: async () => {
@@ -103,7 +116,7 @@ export async function localPlace(run: Run): Promise<Place> {
       );
     },
     directions: () => [
-      `web UI: ${[...(textOf(logFileOf(folder)) ?? '').matchAll(/^(?:open once:|pages on) (\S+)$/gm)].at(-1)?.[1]}`,
+      `web UI: ${[...logText().matchAll(/^(?:open once:|pages on) (\S+)$/gm)].at(-1)?.[1]}`,
       `log: ${logFileOf(folder)}`,
       'while the server is stopped, the cluster refuses changes: countersign install starts it again, and --remove takes it away',
     ],

@@ -25,8 +25,15 @@ const isWorkload = ({ resource, object }: ListedObject): boolean =>
   WORKLOADS.has(resource.kind) && (resource.kind !== 'Pod' || !hasOwner(object));
 const hasOwner = (object: unknown): boolean => listAt(object, 'metadata', 'ownerReferences').length > 0;
 
-/** `installed` is the Project in force. Its namespaces are protected already, so nothing is proposed for them. */
-export async function surveyCluster(run: Run, installed: Project | undefined): Promise<Survey> {
+/**
+ * @param installed the Project in force. Its namespaces are protected already, so nothing is proposed for them
+ * @param removed the Project of a server that was removed, whose approvals still count
+ */
+export async function surveyCluster(
+  run: Run,
+  installed: Project | undefined,
+  removed?: Project,
+): Promise<Survey> {
   const { api, io, found } = run;
   const { project } = found;
   const { openAuditListing } = await import('../../../webhook/index.ts');
@@ -47,6 +54,7 @@ export async function surveyCluster(run: Run, installed: Project | undefined): P
   const earlier = new Set(
     installed && (await protectedBy(installed)).flatMap(({ namespaces }) => namespaces),
   );
+  const former = new Set(removed && (await protectedBy(removed)).flatMap(({ namespaces }) => namespaces));
   const namespaces = [...new Set(places.flatMap((one) => one.namespaces))].sort();
   const [user, tools, custom] = await Promise.all([currentUser(api), gitopsTools(api), customResources(api)]);
   const leftOut = (message: string): void => hostOf(io).note(`not examined: ${message}`);
@@ -65,6 +73,7 @@ export async function surveyCluster(run: Run, installed: Project | undefined): P
         environment,
         namespaces: used,
         isInForce: own.some((name) => earlier.has(name)),
+        wasProtected: used.every((name) => former.has(name)),
         workloads: workloads.length,
         failures: await failuresIn(run, environment, used),
       });

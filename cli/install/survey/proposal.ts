@@ -17,13 +17,16 @@ const SHOWN = 5;
 export function foundLines({ tools, operators, occupied }: Survey): readonly string[] {
   return [
     ...tools.map(({ tool }) => TOOL_TITLES[tool]),
-    ...occupied.flatMap(({ environment, namespaces, isInForce, workloads, failures }) => {
+    ...occupied.flatMap(({ environment, namespaces, isInForce, wasProtected, workloads, failures }) => {
       const rules = Map.groupBy(failures, ({ rule }) => rule);
       const names = (all: typeof failures): string[] => [
         ...new Set(all.map(({ object }) => `${object.kind}/${object.name}`)),
       ];
+      const where = `in ${firstFew(namespaces, SHOWN)} (environment ${environment.name})`;
       return [
-        `${plural(workloads, 'workload')} without an approval in ${firstFew(namespaces, SHOWN)} (environment ${environment.name})${isInForce ? '; only --warn-days gives them time, and then its other namespaces only warn too' : ''}`,
+        wasProtected
+          ? `${plural(workloads, 'workload')} ${where}, which was protected before; earlier approvals still count, and --warn-days gives time for anything else`
+          : `${plural(workloads, 'workload')} without an approval ${where}${isInForce ? '; only --warn-days gives them time, and then its other namespaces only warn too' : ''}`,
         ...[...rules].map(([rule, all]) => `the rule ${rule} is broken by ${firstFew(names(all), SHOWN)}`),
       ];
     }),
@@ -55,10 +58,10 @@ export async function settleEntries(
   };
   const isDerived =
     operators.derived.length > 0 && (await agrees('Let these operators go on without approvals?'));
-  // No default weakens a namespace that is protected already, or overrides what the Project states.
+  // No default weakens a namespace that is or was protected, or overrides what the Project states.
   const undecided = occupied.filter(
-    ({ environment, isInForce }) =>
-      stated !== undefined || (!isInForce && environment.enforceRecord === undefined),
+    ({ environment, isInForce, wasProtected }) =>
+      stated !== undefined || (!isInForce && !wasProtected && environment.enforceRecord === undefined),
   );
   const question = 'Only warn for a week, so that what runs can be approved before anything is denied?';
   const days = undecided.length === 0 ? 0 : (stated ?? ((await agrees(question)) ? WEEK : 0));

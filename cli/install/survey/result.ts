@@ -26,6 +26,8 @@ export interface Occupied {
   readonly namespaces: readonly string[];
   /** Whether other namespaces of the environment are protected already. */
   readonly isInForce: boolean;
+  /** Whether a server that was removed has protected all these namespaces. */
+  readonly wasProtected?: boolean;
   readonly workloads: number;
   readonly failures: readonly Finding[];
 }

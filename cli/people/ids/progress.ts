@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says what a change still needs after a signature.
 import { oneLine } from '../../../base/escape/log.ts';
+import { plural } from '../../../base/text.ts';
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
 import type { Io } from '../../io.ts';
 import { shortId } from '../context.ts';
@@ -12,13 +13,15 @@ export function progressText({ set, state, note, approvals }: ChangeSummary): st
   const open = approvals.filter(({ count, approvedBy }) => approvedBy.length < count);
   const missing = open.map(({ role, count, approvedBy, missing: people }) => {
     const as = approvals.length > 1 ? ` as ${JSON.stringify(role)}` : '';
-    return `${count - approvedBy.length} more of ${people.join(', ') || 'nobody'}${as}`;
+    const lacking = count - approvedBy.length;
+    if (people.length === lacking) return `${people.join(' and ')}${as}`;
+    return `${plural(lacking, 'approval')} from ${people.join(' or ') || 'nobody'}${as}`;
   });
   const lines =
     state === 'released'
       ? [`change ${id} is released: a waiting countersign deploy applies it now`]
       : state === 'waiting' && missing.length > 0
-        ? [`change ${id} waits for ${missing.join(' and ')}`, `next: they run countersign approve ${id}`]
+        ? [`change ${id} waits for ${missing.join(', and for ')}`, `next: they run countersign approve ${id}`]
         : [`change ${id} is ${state}: ${note}`];
   return `${lines.map(oneLine).join('\n')}\n`;
 }

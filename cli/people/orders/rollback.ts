@@ -3,6 +3,7 @@
 import { oneLine } from '../../../base/escape/log.ts';
 import { durationMs } from '../../../engine/config/delivery.ts';
 import { startSeconds } from '../../../engine/config/project.ts';
+import { isThere } from '../../../project/project.ts';
 import { type Args, type Command, onlyArgument } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import type { Io } from '../../io.ts';
@@ -37,8 +38,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const text = onlyArgument(
     args,
     'exactly one set is required',
-    'countersign rollback BUNDLE --env NAME --key FILE',
+    'to undo the last deploy, run countersign deploy --rollback; otherwise countersign rollback BUNDLE --env NAME --key FILE',
   );
+  if (/^[0-9a-f]{12}$/.test(text) && !isThere(text))
+    throw new UsageError(
+      `${text} is the id of a change, and this command takes a bundle`,
+      `run countersign deploy --rollback=${text}`,
+    );
   const context = signingContext(args, io);
   const { environment } = context;
   refuseUnprotected(context, 'a rollback');

@@ -67,6 +67,22 @@ describe('deploy', () => {
     expect((await waiting).end).toEqual({ exit: 1, result: 'denied', state: 'rejected', isApplied: false });
   });
 
+  it('guesses no application for a rollback while none is known to run', async () => {
+    const own = ['--project', office.path('own.yaml'), '--env', 'production'];
+    const { exit, err } = await office.as('alice', [
+      'deploy',
+      '--rollback',
+      '--no-wait',
+      ...own,
+      '--',
+      'true',
+    ]);
+    expect([exit, err.match(/the application needs a name|recently changed: .*/g)]).toEqual([
+      2,
+      ['the application needs a name', 'recently changed: "mail", "web"'],
+    ]);
+  });
+
   it('refuses a response with other objects, another application, or a release that no record allows', async () => {
     const [set, other] = [
       await office.ask('news', { news: 'one' }),
@@ -91,5 +107,36 @@ describe('deploy', () => {
         'no record allows it',
       );
     });
+  });
+
+  it('sends the request again after the last approval if a rule reads the values of a Secret', async () => {
+    const [file, applied] = [office.path('login.json'), office.path('login.applied')];
+    const secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'login' },
+      stringData: { password: 'changeme' },
+    };
+    writeFileSync(file, JSON.stringify(secret));
+    const own = ['--project', office.path('own.yaml'), '--env', 'production'];
+    const { promise: asked, resolve } = Promise.withResolvers<string>();
+    const err = (text: string): void => {
+      const id = /countersign approve (\w+)/.exec(text)?.[1];
+      if (id !== undefined) resolve(id);
+    };
+    // The command fails after it has copied the objects, which ends the run.
+    const command = ['sh', '-c', 'cat > "$0"; exit 1', applied];
+    const waiting = office.as('alice', ['deploy', file, ...own, '--format', 'json', '--', ...command], {
+      err,
+    });
+    const id = await asked;
+    await office.as('bob', ['approve', id]);
+    expect((await office.as('carol', ['approve', id])).exit).toBe(0);
+    const { state, findings } = JSON.parse((await waiting).out);
+    expect({ state, findings }).toMatchObject({
+      state: 'released',
+      findings: [{ message: 'the password is known' }],
+    });
+    expect(JSON.parse(readFileSync(applied, 'utf8')).items[0].stringData).toEqual(secret.stringData);
   });
 });

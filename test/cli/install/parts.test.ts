@@ -140,6 +140,12 @@ describe('a week of warnings', () => {
     });
   });
 
+  it('is not proposed again after a removal, even with --yes', async () => {
+    const occupied = survey(false).occupied.map((one) => ({ ...one, wasProtected: true }));
+    const run = { args: argsOf('--yes'), io: worldOf() };
+    expect((await settleEntries({ ...survey(false), occupied }, run)).warnings).toEqual([]);
+  });
+
   it('is never decided by silence', async () => {
     await expect(settleEntries(survey(false), { args: argsOf(), io: worldOf() })).rejects.toThrow(
       'nobody is there to answer',

@@ -59,7 +59,7 @@ describe('approve with an id', () => {
       0,
       `approve change ${id} of alice for production as bob? [y/N] \n`,
       `approval ID: bob approves change ${id}`,
-      `change ${id} waits for 1 more of carol`,
+      `change ${id} waits for carol`,
       `next: they run countersign approve ${id}`,
     ]);
     expect(tail(await run('bob', `approve ${id}`), 3)[0]).toBe('bob has approved it already');
@@ -205,9 +205,7 @@ describe('approve with an id', () => {
 
   it('finds the environment and the role of each person, also with --key', async () => {
     const id = await ask('ledger', { ledger: '1' }, { environment: 'bank' });
-    expect(tail(await run('bob', `approve ${id}`), 2)[0]).toBe(
-      `change ${id} waits for 1 more of dave as "owner"`,
-    );
+    expect(tail(await run('bob', `approve ${id}`), 2)[0]).toBe(`change ${id} waits for dave as "owner"`);
     expect(tail(await run('bob', `approve ${id} --key dave/.ssh/id_ed25519`), 2)).toEqual([
       `approval ID: dave approves change ${id}`,
       `change ${id} is released: a waiting countersign deploy applies it now`,
@@ -262,10 +260,10 @@ describe('the other commands', () => {
       '2 carol may not revoke the rejection of bob',
     );
     expect(tail(await run('bob', `revoke ${rejection} --reason fine`), 2)[0]).toBe(
-      `change ${id} waits for 1 more of bob`,
+      `change ${id} waits for bob`,
     );
     expect(tail(await run('carol', `revoke ${approval} --reason unsure`), 2)[0]).toBe(
-      `change ${id} waits for 2 more of bob, carol`,
+      `change ${id} waits for bob and carol`,
     );
     for (const name of ['bob', 'carol']) await run(name, `approve ${id}`);
     expect((await run('carol', `revoke ${id} --reason never`)).exit).toBe(0);
@@ -351,7 +349,7 @@ it('a person without an SSH key approves with the login, and the requester is re
     const id = (await own.ask('ledger', { ledger: '1' }, { environment: 'bank' })).slice(0, 12);
     expect([await logIn('alice', id), await logIn('dave', id)]).toEqual([
       '2, 1 logins:   +   text: "1"',
-      `0, 2 logins: change ${id} waits for 1 more of bob, carol as "approver"`,
+      `0, 2 logins: change ${id} waits for 1 approval from bob or carol as "approver"`,
     ]);
   } finally {
     await Promise.all([own.close(), provider.close()]);

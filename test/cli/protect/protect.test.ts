@@ -131,6 +131,13 @@ waivers: {from: [live-approvers]}
     expect(text()).toBe(before);
   });
 
+  it('keeps the number of approvals when only the approvers change', async () => {
+    await run(`protect shop ${BOTH}`);
+    expect((await run('protect shop --approvers bob,dave.pub')).out).toContain(
+      'each change needs 2 approvals\n  approvers  bob, dave\n',
+    );
+  });
+
   it('gets a second environment for other approvers, and none for the same', async () => {
     await run(`protect shop ${BOTH}`);
     await run('protect wiki --approvers bob,carol --need 2');

@@ -150,7 +150,7 @@ describe('the statements about a set', () => {
     const counts = { objects: 2, missing: 0, extra: 0, unseen: 1, unconfirmed: 1, unready: 1 };
     await Promise.all([reports(12, { counts, unready: [WEB], unconfirmed: [API] }), admits(13, 'deny')]);
     expect(await ready()).toBe(
-      `waiting: complete, with 1 of 2 objects read back, but not ready: ${WEB}\nunready: ${WEB}\nunconfirmed: ${API}`,
+      `waiting: complete, with 1 of 2 objects read back (Secrets and finished hooks or Jobs need not be), but not ready: ${WEB}\nunready: ${WEB}\nunconfirmed: ${API}`,
     );
     await reports(14, { readyAt: at(14) });
     expect(await ready()).toBe(`${COMPLETE}, and ready since ${at(14)}`);

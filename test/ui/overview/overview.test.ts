@@ -476,9 +476,10 @@ describe('the health status', () => {
     const reports = Array.from({ length: 100 }, (_, files) =>
       reportStatement({ sha256: 'a'.repeat(64), files }, NOW),
     );
-    const { health } = await summaryOf(
-      overviewSection(await siteWith({ records: [Buffer.from(gap), ...reports] })),
-    );
+    const section = overviewSection(await siteWith({ records: [Buffer.from(gap), ...reports] }));
+    const plain = await summaryOf(section, visitorWith({ isAdministrator: false }));
+    expect(plain.health.checks.at(-1)?.text).toBe('The webhook had a coverage gap in the last 7 days.');
+    const { health } = await summaryOf(section);
     expect(health.checks.at(-1)).toMatchObject({
       part: 'Earlier coverage',
       state: 'warning',

@@ -18,6 +18,7 @@ import type { OverviewOptions } from './options.ts';
 /** The worst first. */
 const STATES: readonly HealthState[] = ['failing', 'warning', 'unknown', 'good'];
 const STATEMENTS_AT_ONCE = 100;
+const COVERAGE_PART = 'Earlier coverage';
 
 const worstOf = (checks: readonly HealthCheck[]): HealthState =>
   STATES.find((state) => checks.some((check) => check.state === state)) ?? 'unknown';
@@ -138,7 +139,7 @@ async function ofCoverage(
   );
   return [
     {
-      part: 'Earlier coverage',
+      part: COVERAGE_PART,
       state: 'warning',
       text: `The webhook had a coverage gap in the last 7 days: ${outcome ?? `see entry ${gap.entry} of the ledger`}.${results.join('')}`,
       next: 'run countersign records list --type coverage-gap, and compare the times with the audit log of the cluster',
@@ -199,16 +200,23 @@ const PARTS = [
   [/certificate|authority|\bCA\b/i, 'Certificates'],
 ] as const;
 
+/** The server's own warning about the coverage is about a gap that has ended, too. */
+const plainPart = ({ part, state }: HealthCheck): string =>
+  part === COVERAGE_PART || (part === 'Coverage' && state === 'warning')
+    ? COVERAGE_PART
+    : (PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook');
+
 const withoutDetails = (checks: readonly HealthCheck[]): readonly HealthCheck[] =>
-  [...Map.groupBy(checks, ({ part }) => PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook')].map(
-    ([part, own]) => {
-      if ((part === PROTECTION_PART || part === 'Project') && own[0] !== undefined) return own[0];
-      const state = worstOf(own);
-      return {
-        part,
-        state,
-        text: PLAIN[state],
-        ...(state === 'good' ? {} : { next: 'ask an administrator, who sees the details' }),
-      };
-    },
-  );
+  [...Map.groupBy(checks, plainPart)].map(([part, own]) => {
+    if ((part === PROTECTION_PART || part === 'Project') && own[0] !== undefined) return own[0];
+    // The details name environments that the visitor may not see.
+    if (part === COVERAGE_PART && own[0] !== undefined)
+      return { ...own[0], part, text: 'The webhook had a coverage gap in the last 7 days.' };
+    const state = worstOf(own);
+    return {
+      part,
+      state,
+      text: PLAIN[state],
+      ...(state === 'good' ? {} : { next: 'ask an administrator, who sees the details' }),
+    };
+  });

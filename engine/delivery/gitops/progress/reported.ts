@@ -61,7 +61,9 @@ function incomplete(report: unknown): Progress {
 
 function complete(report: unknown, goal: Goal): Progress {
   const [objects, readyAt] = [count(report, 'objects'), textAt(report, 'readyAt')];
-  const message = `complete, with ${objects - count(report, 'unconfirmed')} of ${objects} objects read back`;
+  const unread = count(report, 'unconfirmed');
+  const why = unread === 0 ? '' : ' (Secrets and finished hooks or Jobs need not be)';
+  const message = `complete, with ${objects - unread} of ${objects} objects read back${why}`;
   const unconfirmed = listed(report, 'unconfirmed');
   if (readyAt !== undefined)
     return {
