@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+import { expect, it } from '@jest/globals';
+import type { Project } from '../../../engine/config/project.ts';
+import { projectChangeText, projectStatement } from '../../../engine/record/project_change.ts';
+
+const NOW = new Date('2026-11-24T12:00:00Z');
+const [FIRST, SECOND] = ['a'.repeat(64), 'b'.repeat(64)];
+const projectOf = (digest: string, more: object = {}): Project => ({
+  ...{ digest, unmapped: 'deny', policies: [] },
+  environments: [{ name: 'production', tier: 'production', ...more }],
+});
+const predicateOf = (project: Project, earlier?: unknown) =>
+  JSON.parse(projectStatement(project, earlier, NOW)).predicate;
+
+it('the statement of a Project names its cluster and the Project before it', () => {
+  const first = predicateOf(projectOf(FIRST));
+  const second = predicateOf(projectOf(SECOND, { cluster: 'eu-1' }), first);
+  expect([first, second].map(({ cluster, previous }) => [cluster, previous])).toEqual([
+    [undefined, undefined],
+    [{ name: 'eu-1' }, FIRST],
+  ]);
+});
+
+it.each([
+  [{}, undefined],
+  [{ digest: FIRST }, 'the first Project aaaaaaaaaaaa came into force'],
+  [
+    { digest: SECOND, previous: FIRST },
+    'the Project bbbbbbbbbbbb replaced aaaaaaaaaaaa: the same people and keys',
+  ],
+  [
+    { digest: SECOND, previous: FIRST, changes: ['added bob'] },
+    'the Project bbbbbbbbbbbb replaced aaaaaaaaaaaa: added bob',
+  ],
+])('the sentence about %j is %j', (predicate, sentence) => {
+  expect(projectChangeText(predicate)).toBe(sentence);
+});
