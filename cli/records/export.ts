@@ -21,7 +21,7 @@ import type { Io } from '../io.ts';
 import { findLedger } from '../ledger/locate.ts';
 import { withReader, withSearch } from '../ledger/reading.ts';
 import { withRecords } from '../ledger/records.ts';
-import { type RecordRow, type Records } from '../ledger/source.ts';
+import type { RecordRow, Records } from '../ledger/source.ts';
 import { openSummaries } from '../report/summaries.ts';
 import { askedProject, refuseServerFlags } from '../server/asked.ts';
 import { ASKING_FLAGS } from '../server/flags.ts';

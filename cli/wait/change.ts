@@ -20,7 +20,7 @@ import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { withLocalRecords } from '../ledger/records.ts';
 import { serverRecords } from '../ledger/served.ts';
-import { type Records } from '../ledger/source.ts';
+import type { Records } from '../ledger/source.ts';
 import type { Server } from '../server/server.ts';
 
 /** The change that is followed, as its record states it. */
