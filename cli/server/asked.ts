@@ -19,7 +19,7 @@ export function askedProject(args: Args, found: LoadedProject | undefined): Load
 const namedEnvironment = ({ project }: LoadedProject, args: Args) =>
   project.environments.find(({ name }) => name === args.text('env'));
 
-/** Opens the server of `--env`, or else the only one, or else that of the current context. Rejects as `openServer` does */
+/** Opens the server for `--env`. The default is the only server, or the current context's server. Rejects as `openServer` does */
 export async function openAskedServer(
   found: LoadedProject,
   args: Args,

@@ -17,7 +17,7 @@ export interface ReplicaTable {
   close(): Promise<void>;
 }
 
-/** The lock is that of the ledger's migrations, so concurrent creators of the schema wait for each other. */
+/** The ledger's migrations take the same lock, so only one process creates the schema at a time. */
 const SCHEMA = `
   SELECT pg_advisory_xact_lock(7305447019);
   CREATE SCHEMA IF NOT EXISTS countersign;
