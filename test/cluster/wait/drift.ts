@@ -125,7 +125,7 @@ async function withoutWebhook(stage: Stage, change: Approved): Promise<void> {
     await check('the drift ends for all three when the approved object is applied again', async () => {
       await must(access, 'PUT', `${CONFIG_MAPS}/till`, configMap('till', '1'));
       await waits(change, [...server, '--grace', '1m'], 0);
-      await shows(['status', ...ui], 0, 'drift none.');
+      await shows(['status', ...ui], 0, 'drift none as of ');
       await shows(['audit', ...ledger], 0, 'no drift');
     });
     await check('status --at says what ran then, who approved it, and which drift was open', async () => {
