@@ -60,8 +60,16 @@ export const ENGINE_HELP = {
     fix: 'Correct the reported line, and try it with `countersign render PATH`.',
   },
   RENDER_REMOTE: {
-    cause: 'A chart, overlay or GitOps source needs remote files. Countersign downloads nothing.',
-    fix: 'Copy the files into the repository. For charts, run `helm dependency build` and keep `charts/`.',
+    cause: 'A chart, base or file is remote, and it is not in the cache.',
+    fix: 'Add --fetch, or run countersign fetch and commit countersign.lock.',
+  },
+  RENDER_FETCH: {
+    cause: 'A remote chart, base or file could not be downloaded, or its host is not allowed.',
+    fix: 'Check the address, the version and your credentials. List a private host in the Project.',
+  },
+  RENDER_DIGEST: {
+    cause: 'A remote chart, base or file has other content than countersign.lock pins.',
+    fix: 'Find out why it changed. To accept the new content, run countersign fetch --update.',
   },
   RENDER_SOURCE: {
     cause:

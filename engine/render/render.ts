@@ -4,8 +4,9 @@
 // approved.
 import { basename, join, posix, resolve } from 'node:path';
 import { MIB } from '../../base/units.ts';
-import { EngineError } from '../error.ts';
+import { EngineError, type Location } from '../error.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
+import type { UncheckedPart } from '../evaluate/decide/parts.ts';
 import type { Source, Trace } from '../manifest/index.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import {
@@ -33,6 +34,7 @@ import {
   type RenderResponse,
 } from './program.ts';
 import { KUSTOMIZATIONS } from './recognise.ts';
+import type { FindRemote } from './remote.ts';
 import { realPath, shownPath } from './root.ts';
 import { settleRendering } from './stable.ts';
 import { isSteady } from './steady.ts';
@@ -48,6 +50,8 @@ export interface RendererOptions {
   /** The current time, as templates see it. */
   readonly now: Date;
   readonly limits?: Partial<RenderLimits>;
+  /** Finds the local copies of remote charts and bases. Absent: none is fetched. */
+  readonly find?: FindRemote;
 }
 
 /** One rendered stream, in the same form as a file with manifests. */
@@ -60,6 +64,15 @@ export interface RenderedStream {
   readonly unstable: readonly Finding[];
   /** The dependencies that are missing in `charts/`, so that their objects are not in the stream. Absent if none is missing. */
   readonly lacks?: readonly string[];
+  /** What the stream lacks, such as a dependency that is not fetched. Absent: it is whole. */
+  readonly unchecked?: readonly UncheckedPart[];
+}
+
+/** Marks a source as fetched from elsewhere. Reports then show `name` instead of the path in the cache, and findings point to `at`. */
+export interface Foreign {
+  readonly name: string;
+  /** The place in the user's files that refers to it. Absent if the command line does. */
+  readonly at?: Location;
 }
 
 /** A chart (a folder or an archive), with the settings to render it. */
@@ -68,6 +81,7 @@ export interface ChartSource {
   readonly path: string;
   /** The folder that may be read. */
   readonly root: string;
+  readonly foreign?: Foreign;
   readonly job: Omit<HelmJob, 'archive'>;
   /** Reads a file that `--set-file` names. */
   readonly readGiven?: (path: string) => Uint8Array;
@@ -85,6 +99,7 @@ export interface ChartSource {
 export interface KustomizeSource {
   readonly path: string;
   readonly root: string;
+  readonly foreign?: Foreign;
   readonly edit?: KustomizeEdit;
   readonly after?: KustomizeAfter;
   /** The settings of the controller in its manifest, which `edit` was made of. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the result of a folder search into sources to evaluate. Plain manifests are taken as they are; Helm charts, Kustomize overlays and
 // GitOps sources are rendered.
+import { findNothing } from '../../engine/render/remote.ts';
 import { rootOf } from '../../engine/render/root.ts';
 import { chartRunsOf } from './chart_runs.ts';
 import { mayBeGitOps } from './contents.ts';
@@ -40,6 +41,8 @@ export async function readFolder(
   const done = await renderContained(contained, {
     renderer,
     yaml: by.reader,
+    find: by.find ?? findNothing,
+    environment,
     root,
     cluster: settings.cluster,
     mayLack,
@@ -53,6 +56,7 @@ export async function readFolder(
     sources: [...done.files, ...rendered.map(({ source }) => source)],
     warnings: [...warningsOf(rendered), ...done.warnings, ...absentContent(rendered, done.elsewhere)],
     unstable: rendered.flatMap(({ unstable }) => unstable),
+    unchecked: [...rendered.flatMap((one) => one.unchecked ?? []), ...done.unchecked],
     searched: { origin: { ...counts, files: done.files.length }, leftOut, others, unread },
   };
 }

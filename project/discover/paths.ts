@@ -80,7 +80,8 @@ export async function readPath(
 /** The result for files that need no rendering. `unstable` would list findings about objects that differ with each rendering. */
 export const plain = (sources: readonly Source[]): ReadSources => ({ sources, warnings: [], unstable: [] });
 
-export const rendered = ({ source, warnings, unstable }: RenderedStream): ReadSources => ({
+export const rendered = ({ source, warnings, unstable, unchecked = [] }: RenderedStream): ReadSources => ({
+  unchecked,
   sources: [source],
   warnings: warnings.map((warning) => `${source.name}: ${warning}`),
   unstable,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders everything in a searched folder: Helm charts, Kustomize overlays, and the content that Flux and Argo CD sources refer to.
 import { resolve } from 'node:path';
+import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import type { EngineError, Source } from '../../engine/index.ts';
 import type { RenderedStream } from '../../engine/render/index.ts';
 import { renderSources } from './gitops.ts';
@@ -14,6 +15,8 @@ export interface RenderedFolder {
   readonly files: readonly Source[];
   readonly warnings: readonly string[];
   readonly unread: readonly EngineError[];
+  /** The parts that were not rendered, without an error. Those of a rendering are in that rendering. */
+  readonly unchecked: readonly UncheckedPart[];
   /** The GitOps sources whose content is in another repository or a registry. */
   readonly elsewhere: ReadonlySet<string>;
   readonly counts: { readonly charts: number; readonly overlays: number; readonly sources: number };
@@ -47,6 +50,7 @@ export async function renderContained(
     ),
     warnings: ofSources.warnings,
     elsewhere: ofSources.elsewhere,
+    unchecked: [],
     unread: [...ofSources.unread, ...left.flatMap(({ refusals }) => refusals)],
     counts: { charts: count('charts'), overlays: count('overlays'), sources: ofSources.count },
   };

@@ -4,7 +4,9 @@
 import { EngineError } from '../../engine/index.ts';
 import type { Deliverer } from '../../engine/manifest/index.ts';
 import type { ChartSource, RenderedStream, Renderer } from '../../engine/render/index.ts';
+import type { FindRemote } from '../../engine/render/remote.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import type { RenderedFor } from './settings.ts';
 
 /** One way to render a chart: with its own values, or with another values file beside them. */
 export interface ChartRun {
@@ -18,6 +20,8 @@ export interface ChartRun {
 export interface RenderingContext {
   readonly renderer: Renderer;
   readonly yaml: YamlReader;
+  readonly find: FindRemote;
+  readonly environment: RenderedFor | undefined;
   /** The folder whose files may be read. */
   readonly root: string;
   /** The Kubernetes version and API versions that a chart sees. */

@@ -5,6 +5,7 @@ import { exactNamespaces } from '../../engine/config/namespaces.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { EngineError } from '../../engine/index.ts';
 import type { ChartSource, Renderer, ValueStep } from '../../engine/render/index.ts';
+import type { FindRemote } from '../../engine/render/remote.ts';
 import { decodeValuesFile } from '../../engine/render/text.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readSource } from '../files/read.ts';
@@ -49,6 +50,8 @@ export interface RenderSettings {
 export interface ManifestReadOptions {
   readonly reader: YamlReader;
   readonly renderer: Renderer;
+  /** The same function that the renderer has. Absent: nothing remote is fetched. */
+  readonly find?: FindRemote;
   readonly environment: RenderedFor | undefined;
   readonly settings: RenderSettings;
   /** Whether reading goes on if a chart or overlay cannot be rendered. False for a signed record, whose objects must be complete. */

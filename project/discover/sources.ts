@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The result of reading the paths of a check, and the merging of the results of several paths.
+import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import type { EngineError, Finding, Source } from '../../engine/index.ts';
 import type { Document } from '../../engine/manifest/index.ts';
 import { UsageError } from '../usage.ts';
@@ -10,6 +11,8 @@ export interface ReadSources {
   readonly sources: readonly Source[];
   readonly warnings: readonly string[];
   readonly unstable: readonly Finding[];
+  /** The parts whose objects are missing in `sources`, other than those with an error. */
+  readonly unchecked?: readonly UncheckedPart[];
   /** Set if folders were searched. */
   readonly searched?: FolderSearchResult;
   /** The objects that are to be deleted. With them, there may be no sources. */
@@ -49,6 +52,7 @@ export function together(read: readonly ReadSources[]): ReadSources {
     sources,
     warnings: read.flatMap((one) => one.warnings),
     unstable: read.flatMap((one) => one.unstable),
+    unchecked: read.flatMap((one) => one.unchecked ?? []),
     ...searchedTogether(read.flatMap((one) => one.searched ?? [])),
   };
 }

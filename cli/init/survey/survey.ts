@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a repository for `init`: quickly, within limits, and without errors, since it only serves guesses.
 import type { Source } from '../../../engine/index.ts';
+import { findNothing } from '../../../engine/render/remote.ts';
 import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { ignoredIn } from '../../../project/discover/ignored.ts';
@@ -68,7 +69,7 @@ async function renderedIn(
     const { rendered } = await renderContained(
       { ...contained, overlays, charts },
       {
-        ...{ renderer, yaml, root, cluster: {}, mayLack: true },
+        ...{ renderer, yaml, root, cluster: {}, find: findNothing, environment: undefined, mayLack: true },
         runsOf: (path) => [{ label: '', source: { path, root, readGiven, job, mayLack: true } }],
       },
     );

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The types of the planners, which translate a source (a Flux Kustomization or HelmRelease, or an Argo CD Application) into a plan: the
 // chart or folder to render, and its settings. A `SpecNode` is a field of the source's manifest, at which errors point.
+import type { UncheckedPart } from '../../evaluate/decide/parts.ts';
 import type { Document, Source } from '../../manifest/document.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
 import type { FolderTraversal } from '../folder.ts';
+import type { FindRemote } from '../remote.ts';
 import type { ChartSource, KustomizeSource } from '../render.ts';
 import type { SpecNode } from './spec.ts';
 
@@ -15,6 +17,8 @@ export type Plan = (
 ) & {
   /** Warnings about effects of the controller that the rendered objects do not show. */
   readonly warnings?: readonly string[];
+  /** What this plan leaves out, such as values that only the cluster has. */
+  readonly unchecked?: readonly UncheckedPart[];
 };
 
 /** The settings for reading GitOps sources. */
@@ -28,6 +32,10 @@ export interface GitOpsOptions {
   /** The Kubernetes version and API versions that a chart sees in `.Capabilities`. */
   readonly cluster: { readonly kubeVersion?: string; readonly apiVersions?: readonly string[] };
   readonly yaml: YamlReader;
+  /** Finds the local copies of remote charts and repositories. Absent: none is fetched. */
+  readonly find?: FindRemote;
+  /** Tells whether the address of a Git repository is that of the checked one. Undefined: not known. */
+  readonly isHere?: (url: string) => boolean | undefined;
 }
 
 /** The settings with functions to read files of the repository. */
