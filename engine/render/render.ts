@@ -3,7 +3,6 @@
 // sandboxed thread. A chart that may use the time or random numbers is rendered twice, because an object that differs each time cannot be
 // approved.
 import { basename, join, posix, resolve } from 'node:path';
-import { MIB } from '../../base/units.ts';
 import { EngineError, type Location } from '../error.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
 import type { UncheckedPart } from '../evaluate/decide/parts.ts';
@@ -38,18 +37,15 @@ import type { FindRemote } from './remote.ts';
 import { realPath, shownPath } from './root.ts';
 import { settleRendering } from './stable.ts';
 import { isSteady } from './steady.ts';
-import { openRenderThread, type RenderLimits, type RenderThread } from './thread.ts';
+import { openRenderPool, type PoolOptions, type RenderThread } from './thread.ts';
 import { asFolder, type Kustomization, traceChart, traceFolder } from './trace/index.ts';
 import { besideKustomize, lookupWarning, refuseInCrds, unseenInChart } from './unseen/index.ts';
 
 /** The settings that all renderings share. */
-export interface RendererOptions {
-  /** The folder with the built programs. */
-  readonly toolchain: string;
+export interface RendererOptions extends PoolOptions {
   readonly yaml: YamlReader;
   /** The current time, as templates see it. */
   readonly now: Date;
-  readonly limits?: Partial<RenderLimits>;
   /** Finds the local copies of remote charts and bases. Absent: none is fetched. */
   readonly find?: FindRemote;
 }
@@ -110,9 +106,7 @@ export interface KustomizeSource {
   readonly artifact?: FileSelection;
 }
 
-const LIMITS: RenderLimits = { deadlineMs: 60_000, maxMemoryBytes: 1024 * MIB };
-
-/** Renders one source after the other. All use the same thread, since starting the program takes most of the time. */
+/** Renders sources on all cores. Any number of calls may be pending at once; each has its own deadline, and fails alone. */
 export interface Renderer {
   /**
    * Renders a chart as `helm template` would, without a cluster or network, and with only the files of the chart.
@@ -135,18 +129,11 @@ interface RenderTools {
 
 /** Creates a renderer. The program is only loaded for the first source. */
 export function openRenderer(options: RendererOptions): Renderer {
-  const thread = openRenderThread(options.toolchain, { ...LIMITS, ...options.limits });
-  const tools = { options, thread };
+  const pool = openRenderPool(options);
   return {
-    chart: (source) => {
-      thread.begin();
-      return renderChart(source, tools);
-    },
-    kustomize: (source) => {
-      thread.begin();
-      return renderKustomize(source, tools);
-    },
-    close: () => thread.close(),
+    chart: (source) => pool.run((thread) => renderChart(source, { options, thread })),
+    kustomize: (source) => pool.run((thread) => renderKustomize(source, { options, thread })),
+    close: () => pool.close(),
   };
 }
 

@@ -1,59 +1,127 @@
 // SPDX-License-Identifier: Apache-2.0
-// Runs Helm and Kustomize in a worker thread with a deadline and a memory limit, so that a template can neither block nor crash the
-// process.
+// Runs Helm and Kustomize in a pool of worker threads with a deadline and a memory limit, so that a template can neither block nor crash
+// the process.
 
+import { type Capacity, capacityWithin, threadsThatFit } from '../../base/threads/capacity.ts';
+import { openLender } from '../../base/threads/lender.ts';
 import { workerFile } from '../../base/threads/worker.ts';
+import { MIB } from '../../base/units.ts';
 import { EngineError } from '../error.ts';
-import { openProgramThread, type ProgramFailure } from '../toolchain/thread.ts';
+import { openProgramThread, type ProgramFailure, type ProgramThread } from '../toolchain/thread.ts';
 import type { WorkerRequest } from './render_worker.ts';
 
 /** The time and memory that one rendering may use. */
-export interface RenderLimits {
+interface RenderLimits {
   readonly deadlineMs: number;
   readonly maxMemoryBytes: number;
 }
 
-/** The thread that runs the program `render`, for one rendering at a time. All requests of a rendering share one deadline. */
+/** The settings of a pool. */
+export interface PoolOptions {
+  /** The folder with the built programs. */
+  readonly toolchain: string;
+  readonly limits?: Partial<RenderLimits>;
+  /** The cores and the memory for all threads. Absent: those of the machine. */
+  readonly capacity?: Capacity;
+}
+
+/** The access of one rendering to the pool. Its requests share one deadline, which counts only the time in which they run. */
 export interface RenderThread {
-  /** Begins a rendering, which restarts the deadline. */
+  /** Restarts the deadline, for requests that follow long after the rendering. */
   begin(): void;
-  /** @throws {EngineError} TOOLCHAIN_FAILED | TOOLCHAIN_DIGEST | RENDER_DEADLINE | RENDER_LIMIT; the next request starts a new thread */
+  /** @throws {EngineError} TOOLCHAIN_FAILED | TOOLCHAIN_DIGEST | RENDER_DEADLINE | RENDER_LIMIT; other renderings go on */
   send(request: WorkerRequest): Promise<Uint8Array>;
+}
+
+/** The threads that run the program `render`. A thread starts when a request finds all others busy. */
+export interface RenderPool {
+  /**
+   * Runs a rendering when it is its turn. Only a few run at once, so those that wait have not read their files yet. A rendering must not
+   * wait for another call of `run`.
+   */
+  run<Result>(rendering: (thread: RenderThread) => Promise<Result>): Promise<Result>;
+  /** Ends the threads, and fails the renderings that run or wait. A later rendering starts threads again. */
   close(): Promise<void>;
 }
 
+type Program = ProgramThread<WorkerRequest | 'start'>;
+
+const LIMITS: RenderLimits = { deadlineMs: 60_000, maxMemoryBytes: 1024 * MIB };
 /** Compiling the program takes a second, or much longer on a busy machine. */
 const START_MS = 300_000;
+/** While a thread runs one rendering, the main thread prepares the next. */
+const RENDERINGS_A_THREAD = 2;
 
-/** Creates the thread, which starts with the first request. */
-export function openRenderThread(directory: string, limits: RenderLimits): RenderThread {
-  const { maxMemoryBytes } = limits;
-  const thread = openProgramThread<WorkerRequest | 'start'>({
+/** Creates the pool. No thread starts before the first request. */
+export function openRenderPool(options: PoolOptions): RenderPool {
+  const limits = { ...LIMITS, ...options.limits };
+  const count = threadsThatFit(limits.maxMemoryBytes, options.capacity ?? capacityWithin());
+  const programs = Array.from({ length: count }, () => openProgram(options.toolchain, limits));
+  const withProgram = openLender(programs);
+  const inTurn = openLender(Array.from({ length: count * RENDERINGS_A_THREAD }, () => ({})));
+  const passed = (): EngineError => deadlinePassed(limits);
+  let closings = 0;
+  let firstStart: Promise<unknown> | undefined;
+
+  /** The first thread compiles the program, and the others wait for its module. */
+  async function start(program: Program, refuseClosed: () => void): Promise<void> {
+    if (firstStart !== undefined) await firstStart;
+    refuseClosed();
+    const started = program.send('start', { leftMs: START_MS, passed });
+    firstStart ??= started.catch(() => undefined);
+    await started;
+  }
+
+  function openRendering(): RenderThread & { readonly refuseClosed: () => void } {
+    let leftMs = limits.deadlineMs;
+    let begunAfter = closings;
+    const refuseClosed = (): void => {
+      if (begunAfter !== closings) throw new EngineError('TOOLCHAIN_FAILED', 'rendering was stopped');
+    };
+    return {
+      refuseClosed,
+      begin: () => {
+        leftMs = limits.deadlineMs;
+        begunAfter = closings;
+      },
+      send: (request) =>
+        withProgram(async (program) => {
+          // The start of the program does not count towards the deadline of the template.
+          if (!program.isRunning()) await start(program, refuseClosed);
+          refuseClosed();
+          const startMs = performance.now();
+          const response = await program.send(request, { leftMs, passed });
+          leftMs = Math.max(0, leftMs - (performance.now() - startMs));
+          return response;
+        }),
+    };
+  }
+
+  return {
+    run: (rendering) => {
+      const thread = openRendering();
+      return inTurn(() => {
+        thread.refuseClosed();
+        return rendering(thread);
+      });
+    },
+    close: async () => {
+      closings++;
+      await Promise.all(programs.map((program) => program.close()));
+    },
+  };
+}
+
+const openProgram = (directory: string, limits: RenderLimits): Program =>
+  openProgramThread({
     name: 'render',
     file: workerFile('render_worker.ts', import.meta.url),
     directory,
     // Threads with the same key share the compiled program, which has the memory limit built in.
-    shared: `render of ${maxMemoryBytes}`,
-    data: { maxMemoryBytes },
+    shared: `render of ${limits.maxMemoryBytes}`,
+    data: { maxMemoryBytes: limits.maxMemoryBytes },
     failed: (failure) => failed(failure, limits),
   });
-  const passed = (): EngineError => deadlinePassed(limits);
-  let leftMs = limits.deadlineMs;
-  return {
-    begin: () => {
-      leftMs = limits.deadlineMs;
-    },
-    send: async (request) => {
-      // The start of the program does not count towards the deadline of the template.
-      if (!thread.isRunning()) await thread.send('start', { leftMs: START_MS, passed });
-      const startMs = performance.now();
-      const response = await thread.send(request, { leftMs, passed });
-      leftMs = Math.max(0, leftMs - (performance.now() - startMs));
-      return response;
-    },
-    close: () => thread.close(),
-  };
-}
 
 /** Go's messages when its memory, the address space of its heap, or its stack is exhausted. */
 const EXHAUSTED = /out of memory|cannot allocate memory|stack overflow|exceeds \d+-byte limit/;
