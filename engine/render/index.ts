@@ -27,4 +27,5 @@ export {
 } from './render.ts';
 export { rootOf } from './root.ts';
 export { refuseUnstable, withUnstable } from './stable.ts';
+export type { TemplateBatch, TemplateResult } from './template.ts';
 export { BESIDE, undelivered } from './unseen/index.ts';

@@ -37,6 +37,8 @@ export interface HelmJob {
   readonly skipHooks?: boolean;
   readonly skipSchema?: boolean;
   readonly values: readonly ValueStep[];
+  /** Set if the first two `values` are joined as Kustomize joins `valuesFile` and `valuesInline`. */
+  readonly mergeInline?: true;
   /** Files of the chart that replace its values.yaml. `values` override them. */
   readonly valuesFiles?: readonly string[];
 }
@@ -46,6 +48,7 @@ interface KustomizeJob {
   readonly path: string;
   /** Paths that the program has asked for, and that do not exist. */
   readonly absent: readonly string[];
+  readonly unrestricted?: true;
   readonly edit?: KustomizeEdit;
   readonly after?: KustomizeAfter;
 }
@@ -76,11 +79,37 @@ export interface KustomizeAfter {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** A request to the program, with either `helm` or `kustomize`. */
+/** What a template finds at a path instead of a file: a folder, a refusal, or nothing. */
+export interface NoFile {
+  readonly isFolder?: true;
+  readonly entries?: readonly { readonly name: string; readonly isFolder: boolean }[];
+  readonly refusal?: string;
+}
+
+/** A batch of Go templates; the names must match programs/render/template.go. */
+export interface TemplateJob {
+  readonly functions: 'helmfile' | 'argo';
+  /** Go's option `missingkey`. */
+  readonly missingKey: 'default' | 'invalid' | 'zero' | 'error';
+  /** `name` is for messages, `data` must be JSON, and `folder` is the absolute path at which relative paths begin. */
+  readonly templates: readonly {
+    readonly name: string;
+    readonly text: string;
+    readonly data: unknown;
+    readonly folder?: string;
+  }[];
+  /** The only environment variables that helmfile's functions see. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** Paths that the program has asked for, and that are not files. */
+  readonly paths: Readonly<Record<string, NoFile>>;
+}
+
+/** A request to the program, with one of `helm`, `kustomize` and `template`. */
 export interface RenderRequest {
   readonly parts: readonly RenderFile[];
   readonly helm?: HelmJob;
   readonly kustomize?: KustomizeJob;
+  readonly template?: TemplateJob;
 }
 
 /** The template or file that produced the lines of the rendered YAML (the stream), from `line` (1-based) on. */
@@ -105,12 +134,13 @@ export interface RenderResponse {
 const LENGTH_BYTES = 4;
 
 /** Encodes a request: the length of the JSON head, the head, and the bytes of all parts. */
-export function encodeRequest({ parts, helm, kustomize }: RenderRequest): Uint8Array {
+export function encodeRequest({ parts, helm, kustomize, template }: RenderRequest): Uint8Array {
   const head = Buffer.from(
     JSON.stringify({
       parts: parts.map(({ path, bytes, given }) => ({ path, size: bytes.length, given: given === true })),
       helm,
       kustomize,
+      template,
     }),
   );
   const length = Buffer.alloc(LENGTH_BYTES);

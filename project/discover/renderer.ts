@@ -11,6 +11,7 @@ export function lazyRenderer(frame: RendererOptions): Renderer {
   return {
     chart: async (source) => (await open()).chart(source),
     kustomize: async (source) => (await open()).kustomize(source),
+    template: async (batch) => (await open()).template(batch),
     close: async () => (await opened)?.close(),
   };
 }

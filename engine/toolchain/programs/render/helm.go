@@ -35,6 +35,7 @@ type helmJob struct {
 	SkipTests   bool        `json:"skipTests"`
 	SkipSchema  bool        `json:"skipSchema"`
 	Values      []valueStep `json:"values"`
+	MergeInline bool        `json:"mergeInline"` // see mergeInline
 	ValuesFiles []string    `json:"valuesFiles"` // files of the chart that stand for its values.yaml
 }
 
@@ -45,7 +46,11 @@ func renderHelm(r *request) (a answer) {
 		return answer{Error: err.Error()}
 	}
 	given := newGiven(r.Parts)
-	values, err := mergeSteps(job.Values, given)
+	steps, err := mergeInline(job)
+	if err != nil {
+		return answer{Error: err.Error()}
+	}
+	values, err := mergeSteps(steps, given)
 	if len(given.wanted) > 0 {
 		return answer{Wanted: given.wanted}
 	}

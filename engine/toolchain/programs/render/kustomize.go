@@ -20,6 +20,8 @@ type kustomJob struct {
 	Absent []string  `json:"absent"`
 	Edit   *edit     `json:"edit"`
 	After  *finishes `json:"after"`
+	// Unrestricted lets a kustomization read files outside its own folder. The client still decides which files it hands over.
+	Unrestricted bool `json:"unrestricted"`
 }
 
 func renderKustomize(r *request) answer {
@@ -50,6 +52,9 @@ func renderKustomize(r *request) answer {
 func build(files *folder, job *kustomJob) (resmap.ResMap, error) {
 	options := krusty.MakeDefaultOptions()
 	options.Reorder = krusty.ReorderOptionUnspecified
+	if job.Unrestricted {
+		options.LoadRestrictions = types.LoadRestrictionsNone
+	}
 	built, err := krusty.MakeKustomizer(options).Run(files, job.Path)
 	if err != nil || job.After == nil {
 		return built, err
@@ -67,7 +72,7 @@ func originsOf(files *folder, job *kustomJob, size int) []string {
 	if files.annotate(job.Path) != nil {
 		return origins
 	}
-	built, err := build(files, &kustomJob{Path: job.Path})
+	built, err := build(files, &kustomJob{Path: job.Path, Unrestricted: job.Unrestricted})
 	if err != nil || built.Size() != size {
 		return origins
 	}

@@ -18,9 +18,10 @@ import (
 
 // request is the head of what the client sends; the bytes of parts follow it, one after the other.
 type request struct {
-	Parts     []part     `json:"parts"`
-	Helm      *helmJob   `json:"helm"`
-	Kustomize *kustomJob `json:"kustomize"`
+	Parts     []part       `json:"parts"`
+	Helm      *helmJob     `json:"helm"`
+	Kustomize *kustomJob   `json:"kustomize"`
+	Template  *templateJob `json:"template"`
 }
 
 // part is one file; path is relative to the chart, or absolute for Kustomize. given marks a file that --set-file names.
@@ -81,6 +82,8 @@ func answerTo(raw []byte) (a answer) {
 		return renderHelm(r)
 	case r.Kustomize != nil:
 		return renderKustomize(r)
+	case r.Template != nil:
+		return renderTemplates(r)
 	}
 	return answer{Error: "the request asks for nothing"}
 }
