@@ -4,6 +4,7 @@
 import { lstatSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { type Environment, type Project, readProject } from '../engine/config/project.ts';
+import { withValuePaths } from '../engine/config/values.ts';
 import type { PolicyCache } from '../engine/policy/index.ts';
 import type { YamlReader } from '../engine/toolchain/yaml.ts';
 import { readSource } from './files/read.ts';
@@ -46,7 +47,7 @@ export function findProject(file: string | undefined, reader: YamlReader): Loade
     path: policy.path.startsWith('oci://') ? policy.path : join(directory, policy.path),
     ...(policy.data === undefined ? {} : { data: policy.data.map((file) => join(directory, file)) }),
   }));
-  const environments = project.environments.map((environment) => inFolder(environment, directory));
+  const environments = project.environments.map((environment) => inFolder(environment, project, directory));
   const registries = project.registries?.map((registry) =>
     registry.certificates === undefined
       ? registry
@@ -65,11 +66,14 @@ export function findProject(file: string | undefined, reader: YamlReader): Loade
 }
 
 /** Makes the paths of an environment relative to the working folder. */
-function inFolder(environment: Environment, directory: string): Environment {
-  const { values, attestations, accepted } = environment;
+function inFolder(environment: Environment, { environments }: Project, directory: string): Environment {
+  const { paths, values, attestations, accepted } = environment;
+  const pathOf = (path: string): string => relative('.', join(directory, path)) || '.';
+  const siblings = environments.filter((one) => one !== environment).map(({ name }) => name);
   return {
     ...environment,
-    ...(values === undefined ? {} : { values: values.map((file) => relative('.', join(directory, file))) }),
+    ...(paths === undefined ? {} : { paths: paths.map(pathOf), siblings }),
+    ...(values === undefined ? {} : { values: withValuePaths(values, pathOf) }),
     ...(accepted === undefined ? {} : { accepted: relative('.', join(directory, accepted)) }),
     ...(attestations === undefined ? {} : { attestations: rootsInFolder(attestations, directory) }),
   };
@@ -99,16 +103,20 @@ export function stateOf(stated: string | undefined, found: LoadedProject | undef
 }
 
 /**
- * The user's cache: the first absolute path of `$COUNTERSIGN_CACHE`, `$XDG_CACHE_HOME/countersign` and `~/.cache/countersign`.
- * A cache inside the working folder is never used, because a repository could ship forged compiled policies in it.
+ * The folder of the user's caches: the first absolute path of `$COUNTERSIGN_CACHE`, `$XDG_CACHE_HOME/countersign` and
+ * `~/.cache/countersign`.
  * @see https://specifications.freedesktop.org/basedir-spec/latest/  relative paths are invalid and must be ignored
  */
-export function userCache(host: Omit<Host, 'now'>, installation: Installation): PolicyCache | undefined {
-  const base = [
+export const cacheFolder = (host: Pick<Host, 'env' | 'homeDirectory'>): string | undefined =>
+  [
     host.env['COUNTERSIGN_CACHE'],
     below(host.env['XDG_CACHE_HOME'], 'countersign'),
     below(host.homeDirectory, '.cache/countersign'),
   ].find((path) => path !== undefined && isAbsolute(path));
+
+/** The cache of compiled policies. One inside the working folder is never used, because a repository could ship forged policies in it. */
+export function userCache(host: Omit<Host, 'now'>, installation: Installation): PolicyCache | undefined {
+  const base = cacheFolder(host);
   if (base === undefined || !relative(resolve('.'), base).startsWith('..')) return undefined;
   return { directory: join(base, 'policies'), userId: host.userId, toolVersion: installation.toolVersion };
 }

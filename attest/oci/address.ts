@@ -15,6 +15,13 @@ export interface NetworkRules {
    * The trusted certificates (PEM) by host, with its port if it has one. For such a host, only these count; for other hosts, Node's own do.
    */
   readonly certificates?: ReadonlyMap<string, string>;
+  /** The client certificate and its key (PEM) by host, with its port if it has one. */
+  readonly clients?: ReadonlyMap<string, { readonly cert: string; readonly key: string }>;
+  /**
+   * Set if checked files name the addresses. Each address then chooses between http and https itself, and this machine too must be in
+   * `privateHosts`.
+   */
+  readonly isForFiles?: true;
   /** Ends running requests and prevents new ones. */
   readonly signal?: AbortSignal;
   /** Finds the addresses of a name before a proxy is asked for it. Default: the name service of this machine. */
@@ -92,7 +99,9 @@ function mappedAddress(address: string): string | undefined {
 export function checkAddress(host: string, address: string, rules: NetworkRules): void {
   const kind = addressKind(address);
   const isAllowed = rules.privateHosts.includes(host);
-  if (kind === 'loopback' && (rules.plainHttp || isAllowed)) return;
+  if (kind === 'loopback' && (isAllowed || (rules.plainHttp && !rules.isForFiles))) return;
+  if (kind === 'loopback' && rules.isForFiles)
+    throw refused(host, address, 'it is a private address', howToAllow(host, rules));
   if (rules.plainHttp)
     throw refused(host, address, 'http is allowed only for this machine', 'remove --plain-http to use https');
   if (kind === 'public' || (kind === 'private' && isAllowed)) return;
@@ -100,9 +109,15 @@ export function checkAddress(host: string, address: string, rules: NetworkRules)
     host,
     address,
     kind === 'forbidden' ? 'this address can never be a registry' : 'it is a private address',
-    kind === 'forbidden' ? 'check the name of the registry' : `allow it with --allow-private ${host}`,
+    kind === 'forbidden' ? 'check the name of the registry' : howToAllow(host, rules),
   );
 }
+
+const howToAllow = (host: string, { isForFiles }: NetworkRules): string =>
+  // The Project cannot list an IPv6 address.
+  isForFiles && isIP(host) !== 6
+    ? `if you trust this host, add to countersign.yaml: registries: [{host: ${host}, private: true}]`
+    : `allow it with --allow-private ${host}`;
 
 const refused = (host: string, address: string, why: string, hint: string): AttestError =>
   new AttestError('REGISTRY_ADDRESS', `host ${JSON.stringify(host)} has the address ${address}: ${why}`, {
@@ -170,6 +185,6 @@ export async function checkProxiedName(host: string, rules: NetworkRules): Promi
   )
     return;
   throw new AttestError('REGISTRY_ADDRESS', `host ${JSON.stringify(host)} is a name of a private network`, {
-    hint: `allow it with --allow-private ${host}`,
+    hint: howToAllow(host, rules),
   });
 }

@@ -4,16 +4,18 @@
 import { at } from '../../base/json/fields.ts';
 import { parseStrict } from '../../base/json/strict.ts';
 import { AttestError } from '../error.ts';
-import { digestOf, expectStatus } from './manifest.ts';
-import { PULL_LIMITS } from './pull.ts';
+import { DOCKER_MANIFEST_TYPE, digestOf, expectStatus, MANIFEST_TYPE, type OciManifest } from './manifest.ts';
+import { manifestIn, PULL_LIMITS } from './pull.ts';
 import type { OciReference } from './reference.ts';
 import { type OciRepository, openRepository, type ReadOptions, type ResponsePage } from './repository.ts';
 import type { RegistryAccess } from './session.ts';
 
-/** A repository that is read again and again. Both methods reject with {AttestError} REGISTRY_… */
+/** A repository that is read again and again. All methods reject with {AttestError} REGISTRY_… */
 export interface OciCollection {
   /** All tags. Undefined if the registry does not know the repository. */
   tags(): Promise<readonly string[] | undefined>;
+  /** The manifest that a reference to this repository names. */
+  manifest(reference: OciReference): Promise<OciManifest>;
   /** The bytes of a blob, after they were compared with the digest. */
   blob(digest: string, maxBytes: number): Promise<Uint8Array>;
 }
@@ -39,6 +41,16 @@ export function openCollection(reference: OciReference, access: () => RegistryAc
           throw new AttestError('REGISTRY_CONTENT', `${name} has more than ${MAX_PAGES} pages of tags`);
       }
       return pages.flat();
+    },
+    async manifest(wanted) {
+      // A mirror may have an old manifest for a tag, as it may have an old list.
+      const get = wanted.digest === undefined ? list : read;
+      const { response } = await get(`manifests/${wanted.digest ?? wanted.tag}`, {
+        accept: `${MANIFEST_TYPE}, ${DOCKER_MANIFEST_TYPE}`,
+        maxBytes: PULL_LIMITS.manifestBytes,
+        timeoutMs: PULL_LIMITS.bundleTimeoutMs,
+      });
+      return manifestIn(response, wanted);
     },
     async blob(digest, maxBytes) {
       const isWanted = ({ body }: ResponsePage['response']): boolean => digestOf(body) === digest;

@@ -10,6 +10,7 @@ import {
 import { request as requestHttps } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
 import { errorField } from '../../base/error.ts';
+import { isLoopback } from '../../base/proxy.ts';
 import { AttestError } from '../error.ts';
 import { checkAddress, checkedLookup, checkProxiedName, type NetworkRules } from './address.ts';
 import { agentFor, usableProxyFor } from './proxy.ts';
@@ -24,6 +25,8 @@ export interface HttpRequest {
   readonly maxBytes: number;
   /** The time limit for the whole request. */
   readonly timeoutMs: number;
+  /** If true, a body with a `Content-Encoding` is returned as it was sent. Otherwise it is an error. */
+  readonly isRaw?: true;
   /** Keeps connections alive. It must use the proxy that applies, and its TLS settings replace all others. */
   readonly agent?: Agent;
 }
@@ -40,8 +43,11 @@ export interface HttpResponse {
  * add others. http is allowed only to this machine, and only if the rules say so.
  * @throws {AttestError} REGISTRY_ADDRESS | REGISTRY_UNAVAILABLE | REGISTRY_CONTENT (too large, or compressed without being asked)
  */
-export function send(request: HttpRequest, rules: NetworkRules): Promise<HttpResponse> {
+export function send(request: HttpRequest, stated: NetworkRules): Promise<HttpResponse> {
   const { url } = request;
+  const rules = stated.isForFiles
+    ? { ...stated, plainHttp: url.protocol === 'http:' && isLoopback(url) }
+    : stated;
   const host = url.hostname.replace(/^\[|\]$/g, '').toLowerCase();
   if (url.protocol !== 'https:' && !(url.protocol === 'http:' && rules.plainHttp))
     throw new AttestError('REGISTRY_ADDRESS', `${JSON.stringify(url.origin)} must be https`, {
@@ -53,6 +59,7 @@ export function send(request: HttpRequest, rules: NetworkRules): Promise<HttpRes
     lookup: checkedLookup(host, rules),
     signal: rules.signal,
     ...trustedCertificates(url.host, rules),
+    ...rules.clients?.get(url.host),
   };
   // Plain http is for this machine only, so a proxy must never see it.
   if (rules.plainHttp || usableProxyFor(url) === undefined)
@@ -65,6 +72,9 @@ export function send(request: HttpRequest, rules: NetworkRules): Promise<HttpRes
 export interface ConnectionOptions {
   /** The certificates (PEM) that count instead of Node's own. */
   readonly ca?: string | string[] | undefined;
+  /** A client certificate and its key (PEM). */
+  readonly cert?: string;
+  readonly key?: string;
   readonly signal?: AbortSignal | undefined;
   /** Finds the addresses for a direct connection. */
   readonly lookup?: LookupFunction;
@@ -95,7 +105,9 @@ export function exchange(
       agent: request.agent ?? (proxy === undefined ? false : agentFor(url, timeoutMs + 1)),
       // Set explicitly, because job images may set NODE_TLS_REJECT_UNAUTHORIZED=0, which would trust anybody on the network path.
       rejectUnauthorized: true,
-      ...(proxy === undefined ? connection : { ca: connection.ca }),
+      ...(proxy === undefined
+        ? connection
+        : { ca: connection.ca, cert: connection.cert, key: connection.key }),
     };
     if (signal?.aborted) return reject(failureOf(ABORTED, url, proxy));
     const onResponse = (response: IncomingMessage): void => {
@@ -137,12 +149,12 @@ const lengthOf = ({ method, body }: HttpRequest): Record<string, string> =>
 
 async function collect(
   response: IncomingMessage,
-  { method, maxBytes, url }: HttpRequest,
+  { method, maxBytes, url, isRaw }: HttpRequest,
 ): Promise<HttpResponse> {
   const chunks: Buffer[] = [];
   let size = 0;
   const encoding = response.headers['content-encoding'];
-  if (encoding !== undefined && encoding !== 'identity')
+  if (encoding !== undefined && encoding !== 'identity' && !isRaw)
     throw new AttestError(
       'REGISTRY_CONTENT',
       `${JSON.stringify(url.host)} compressed its answer without being asked`,

@@ -13,7 +13,7 @@ import {
   unusableContent,
 } from './manifest.ts';
 import type { OciReference } from './reference.ts';
-import { openSession, type RegistryAccess, type RegistrySession } from './session.ts';
+import { openSession, type RegistryAccess, type RegistryResponse, type RegistrySession } from './session.ts';
 
 /** One layer of an artefact, whose bytes match its digest. */
 export interface Layer {
@@ -77,6 +77,11 @@ async function pullManifest(session: RegistrySession, reference: OciReference): 
     maxBytes: PULL_LIMITS.manifestBytes,
     timeoutMs: PULL_LIMITS.timeoutMs,
   });
+  return manifestIn(response, reference);
+}
+
+/** Reads the manifest in a response, and compares it with the digest of the reference. @throws {AttestError} REGISTRY_… */
+export function manifestIn(response: RegistryResponse, reference: OciReference): OciManifest {
   expectStatus(response, 200, `read ${reference.name}`);
   const digest = digestOf(response.body);
   const stated = response.headers['docker-content-digest'];

@@ -105,7 +105,8 @@ export function openSession(
   };
 }
 
-function redirectOf({ status, headers }: HttpResponse, from: URL): URL | undefined {
+/** The target of a redirect; undefined for any other response. @throws {AttestError} REGISTRY_CONTENT */
+export function redirectOf({ status, headers }: HttpResponse, from: URL): URL | undefined {
   if (![301, 302, 303, 307, 308].includes(status)) return undefined;
   return locationOf(headers.location, from);
 }

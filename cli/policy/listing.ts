@@ -37,6 +37,7 @@ export function lockWith(
     bundles: lock.bundles,
     releases: withReleases(lock.releases, [release]),
     ...(returned.size === 0 ? {} : { returned }),
+    ...(lock.remotes === undefined ? {} : { remotes: lock.remotes }),
   };
 }
 

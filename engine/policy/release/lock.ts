@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and writes `countersign.lock`. It pins each registry reference to the digest of a policy bundle, and remembers the newest release
-// of each name, so that a registry cannot roll a policy back.
+// of each name, so that a registry cannot roll a policy back. It also pins the remote charts, bases and files of a repository.
 
 import { EngineError } from '../../error.ts';
 import {
@@ -21,6 +21,18 @@ export interface Pin {
   readonly release?: string;
 }
 
+/** The content that a remote chart, artifact, Git repository or file resolved to. It has either `digest` or `files`. */
+export interface RemotePin {
+  /** The version of a chart, the tag of an artifact, or the full name of a Git ref. */
+  readonly version?: string;
+  /** The commit, or the digest of the manifest in a registry. */
+  readonly revision?: string;
+  /** The digest of an archive or a file. */
+  readonly digest?: string;
+  /** The digest of a folder's files. */
+  readonly files?: string;
+}
+
 /** The file `countersign.lock`. */
 export interface LockFile {
   /** Policy bundles by reference, `oci://registry/repository:tag`. */
@@ -28,13 +40,21 @@ export interface LockFile {
   readonly releases: SeenReleases;
   /** Deliberate rollbacks: for each release name, the digest of the older policy bundle that a person chose. It may be loaded again. */
   readonly returned?: ReadonlyMap<string, string>;
+  /** Remotes by what a file asks for, such as `chart https://charts.example/web ^1.2`. */
+  readonly remotes?: ReadonlyMap<string, RemotePin>;
 }
 
 export const EMPTY_LOCK: LockFile = { bundles: new Map(), releases: new Map() };
 
 const API_VERSION = 'countersign.dev/v1alpha1';
 const DIGEST = /^sha256:[0-9a-f]{64}$/;
-const KEYS: readonly string[] = ['apiVersion', 'kind', 'bundles', 'releases', 'returned'];
+const KEYS: readonly string[] = ['apiVersion', 'kind', 'bundles', 'releases', 'returned', 'remotes'];
+const REMOTE_FIELDS: ReadonlyMap<string, RegExp> = new Map([
+  ['version', /^[^\s\p{C}]{1,256}$/u],
+  ['revision', /^(?:[0-9a-f]{40}|(?:sha256:)?[0-9a-f]{64})$/],
+  ['digest', DIGEST],
+  ['files', DIGEST],
+]);
 
 /**
  * Reads a lock file. A malformed file is an error and never counts as empty, because the releases seen so far would
@@ -44,9 +64,10 @@ const KEYS: readonly string[] = ['apiVersion', 'kind', 'bundles', 'releases', 'r
 export function readLock(text: string, file: string): LockFile {
   const fail = (why: string): never => {
     throw new EngineError('LOCK_SHAPE', `${JSON.stringify(file)} is not a valid lock file: ${why}`, {
-      hint: 'restore it from version control; countersign policy pull --update maintains it',
+      hint: 'restore it from version control; countersign fetch and countersign policy pull --update maintain it',
     });
   };
+  if (/^(?:<{7}|>{7}) /m.test(text)) fail('it has the markers of a merge conflict');
   const lock = objectOf(text, fail);
   const odd = [...lock.keys()].find((key) => !KEYS.includes(key));
   if (odd !== undefined) fail(`it has the unknown key ${JSON.stringify(odd)}`);
@@ -56,6 +77,7 @@ export function readLock(text: string, file: string): LockFile {
     bundles: mapOf(lock.get('bundles'), pinOf, fail),
     releases: mapOf(lock.get('releases'), seenOf, fail),
     ...(lock.has('returned') ? { returned: digestsOf(lock.get('returned'), fail) } : {}),
+    ...(lock.has('remotes') ? { remotes: mapOf(lock.get('remotes'), remotePinOf, fail) } : {}),
   };
 }
 
@@ -75,7 +97,7 @@ function mapOf<T>(
   read: (item: ExactObject) => T | undefined,
   fail: Fail,
 ): ReadonlyMap<string, T> {
-  if (!isExactObject(value)) return fail('it lacks "bundles" or "releases"');
+  if (!isExactObject(value)) return fail('it lacks "bundles" or "releases", or a section is not an object');
   return new Map(
     [...value].map(([key, item]) => {
       const found = isExactObject(item) ? read(item) : undefined;
@@ -102,6 +124,14 @@ function pinOf(item: ExactObject): Pin | undefined {
   return typeof release === 'string' ? { digest, release } : { digest };
 }
 
+function remotePinOf(item: ExactObject): RemotePin | undefined {
+  const fields = [...item].flatMap(([name, value]) =>
+    typeof value === 'string' && REMOTE_FIELDS.get(name)?.test(value) ? [[name, value] as const] : [],
+  );
+  const isWhole = fields.length === item.size && item.has('digest') !== item.has('files');
+  return isWhole ? Object.fromEntries(fields) : undefined;
+}
+
 function seenOf(item: ExactObject): { version: number; digest: string } | undefined {
   const [version, digest] = [item.get('version'), item.get('digest')];
   const text = isExactNumber(version) ? version.number : '';
@@ -114,13 +144,14 @@ const sorted = <T>(map: ReadonlyMap<string, T>): Record<string, T> =>
   Object.fromEntries([...map].sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /** Writes a lock file with sorted keys, so that changes stay small. */
-export function lockText({ bundles, releases, returned = new Map() }: LockFile): string {
+export function lockText({ bundles, releases, returned = new Map(), remotes = new Map() }: LockFile): string {
   const lock = {
     apiVersion: API_VERSION,
     kind: 'Lock',
     bundles: sorted(bundles),
     releases: sorted(releases),
     ...(returned.size === 0 ? {} : { returned: sorted(returned) }),
+    ...(remotes.size === 0 ? {} : { remotes: sorted(remotes) }),
   };
   return `${JSON.stringify(lock, null, 2)}\n`;
 }

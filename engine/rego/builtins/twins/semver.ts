@@ -3,7 +3,7 @@
 // slower code.
 import { stringOf } from './text.ts';
 
-interface Version {
+export interface Version {
   readonly numbers: readonly bigint[];
   readonly preRelease: string;
 }
@@ -24,7 +24,7 @@ export function semverIsValid([parameter]: readonly string[]): string {
  */
 export function semverCompare(parameters: readonly string[]): string | undefined {
   const [a, b] = parameters.map(stringOf).map((text) => (text === undefined ? undefined : parse(text)));
-  return a === undefined || b === undefined ? undefined : String(compare(a, b));
+  return a === undefined || b === undefined ? undefined : String(compareVersions(a, b));
 }
 
 /** Parses as OPA does: a leading `v` is ignored, and build metadata is checked and dropped. @see OPA `semver.Parse` */
@@ -51,7 +51,8 @@ function cut(text: string, separator: string): [string, string | undefined] {
 const isPreRelease = (text: string): boolean =>
   IDENTIFIERS.test(text) && text.split('.').every((part) => !/^0\d+$/.test(part));
 
-function compare(a: Version, b: Version): -1 | 0 | 1 {
+/** Orders two versions by SemVer's precedence. */
+export function compareVersions(a: Version, b: Version): -1 | 0 | 1 {
   for (const [index, left] of a.numbers.entries()) {
     const right = b.numbers[index] ?? 0n;
     if (left !== right) return left > right ? 1 : -1;
