@@ -78,7 +78,7 @@ export const SUITE_TASKS = {
   },
   long: { summary: 'memory over a million evaluations', commands: [['--expose-gc', 'test/fuel/long.ts']] },
   bundles: {
-    summary: 'policy bundles, with OPA, Conftest and a registry',
+    summary: 'policy bundles and remotes, with OPA, Conftest, Helm, Flux and a registry',
     commands: [BUILD, ['test/bundles/run.ts']],
   },
   images: {

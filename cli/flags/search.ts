@@ -2,7 +2,9 @@
 // Flags that say which files of a folder are checked.
 import { relative } from 'node:path';
 import { excluderOf } from '../../project/discover/exclude.ts';
+import type { Host } from '../../project/host.ts';
 import type { LoadedProject } from '../../project/project.ts';
+import { isCacheOf } from '../../project/remote/index.ts';
 import type { Args, Flags } from '../args.ts';
 
 export const SEARCH_FLAGS = {
@@ -14,9 +16,14 @@ export const SEARCH_FLAGS = {
   'explain-files': { help: 'list the files that are left out, with the reason' },
 } as const satisfies Flags;
 
-/** Tells whether `--exclude` or the Project leaves a path out. Patterns of the Project begin at its own folder. */
-export function isExcludedBy(args: Args, found: LoadedProject | undefined): (path: string) => boolean {
+/** Tells whether `--exclude` or the Project leaves a path out, or it is the cache of remotes. Patterns of the Project begin at its own folder. */
+export function isExcludedBy(
+  args: Args,
+  found: LoadedProject | undefined,
+  host: Host,
+): (path: string) => boolean {
   const given = excluderOf(args.list('exclude'), '.');
   const ofProject = excluderOf(found?.project.exclude ?? [], relative('.', found?.directory ?? '.'));
-  return (path) => given(path) || ofProject(path);
+  const isCache = isCacheOf(host);
+  return (path) => given(path) || ofProject(path) || isCache(path);
 }

@@ -3,7 +3,7 @@
 // computed again. An entry gets its name in one step, so that parallel processes and interrupted downloads leave no partial one.
 import { hash } from 'node:crypto';
 import { lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { orUndefined } from '../../base/error.ts';
 import { stagePath, writeAtomicallySync } from '../../base/files/atomic.ts';
 import { temporaryFor } from '../../base/files/temporary.ts';
@@ -22,6 +22,16 @@ type Copy = Omit<Fetched, 'name'>;
 export function remoteCache(host: Pick<Host, 'env' | 'homeDirectory'>): string | undefined {
   const base = cacheFolder(host);
   return base === undefined ? undefined : join(base, 'remotes');
+}
+
+/** Tells whether a path is the cache. A search leaves it out by this path and by no marker, which a repository could forge. */
+export function isCacheOf(host: Pick<Host, 'env' | 'homeDirectory'>): (path: string) => boolean {
+  const cache = remoteCache(host);
+  const real = (path: string): string => orUndefined(() => realpathSync(path)) ?? resolve(path);
+  // Only the folder above is resolved, so that a link in the place of the cache hides no other folder.
+  const isAt = (path: string, other: string): boolean =>
+    basename(path) === basename(other) && real(dirname(path)) === real(dirname(other));
+  return (path) => cache !== undefined && isAt(path, cache);
 }
 
 const digestOf = (bytes: Uint8Array): string => `sha256:${hash('sha256', bytes)}`;

@@ -89,7 +89,9 @@ export function openRemotes(options: RemoteOptions): Remotes {
       const request = requests.get(keyOf(remote)) ?? firstRequest(remote);
       requests.set(keyOf(remote), request);
       if (request.fetched !== undefined) return request.fetched;
-      throw request.failure === undefined ? notFetched(remote, at) : errorAt(request.failure, at);
+      // The set of a signed check must not depend on the cache, so a pinned remote is never merely "not checked" there.
+      const failure = request.failure ?? (isSigned ? notCached(remote) : undefined);
+      throw failure === undefined ? notFetched(remote, at) : errorAt(failure, at);
     },
     missing: () => open().map(({ remote }) => remote),
     async download(onProgress) {
@@ -155,6 +157,12 @@ const notPinned = (remote: Remote): Failure<'RENDER_REMOTE'> => ({
   code: 'RENDER_REMOTE',
   message: `${JSON.stringify(addressOf(remote))} is remote, and countersign.lock does not pin it`,
   hint: 'a check that signs uses only pinned content: run countersign fetch, and commit countersign.lock',
+});
+
+const notCached = (remote: Remote): Failure<'RENDER_FETCH'> => ({
+  code: 'RENDER_FETCH',
+  message: `countersign.lock pins ${JSON.stringify(addressOf(remote))}, but the cache does not have it`,
+  hint: 'a check that signs needs all pinned content: add --fetch, or run countersign fetch',
 });
 
 const lost = (remote: Remote): Failure<'RENDER_FETCH'> => ({

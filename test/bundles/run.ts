@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Bundles between OPA, Conftest, a real registry and us:
+// Bundles between OPA, Conftest, a real registry and us, and the charts and artifacts of Helm and Flux:
 //   npm run suite -- bundles
 // Prints one line for each check and ends with "N passed, N failed". Exit code 0, 1, or 77 where Go is missing.
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { freePort, start, stopAllAtExit } from '../cluster/process.ts';
 import { buildBundlePrograms } from './build.ts';
 import { conftest } from './conftest.ts';
 import { opaDownloads, ourBundles } from './opa.ts';
+import { remotes } from './remotes.ts';
 import { served } from './serve.ts';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
@@ -37,6 +38,7 @@ async function main(): Promise<number> {
     await opaDownloads(scene);
     await conftest(scene);
     await served(scene);
+    await remotes(scene);
     return undefined;
   });
   await registry.stop('SIGTERM');

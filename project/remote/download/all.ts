@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Downloads remotes of every kind into the cache, a few at a time, and compares each with its pin.
-import { CodedError, codeOf, type Failure, whyOf } from '../../../base/error.ts';
-import { withProxies } from '../../../base/proxy.ts';
+import { CodedError, codeOf, type Failure, messageOf, whyOf } from '../../../base/error.ts';
+import { isLoopback, withProxies } from '../../../base/proxy.ts';
 import type { RemotePin } from '../../../engine/policy/release/index.ts';
 import { addressOf, type Remote } from '../../../engine/render/remote.ts';
 import type { RegistrySettings } from '../../bundles/registry.ts';
@@ -71,6 +71,10 @@ function failureOf(remote: Remote, error: unknown): DownloadFailure {
     message: `cannot fetch ${name}: ${why}`,
     hint,
   });
+  const url = URL.parse(addressOf(remote));
+  const isUpgraded = url?.protocol === 'http:' && !isLoopback(url);
+  if (isUpgraded && codeOf(error) === 'REGISTRY_UNAVAILABLE')
+    return failure(messageOf(error), 'the host must also serve https: http is used only for this machine');
   if (error instanceof CodedError) return failure(error.message, error.hint);
   // The message of any other error may quote a secret, or a path of the cache.
   return /^E[A-Z]+$/.test(codeOf(error))

@@ -8,7 +8,7 @@ import { checkAddress, checkProxiedName, type NetworkRules } from '../../../atte
 import { send } from '../../../attest/oci/http.ts';
 import { usableProxyFor } from '../../../attest/oci/proxy.ts';
 import { redirectOf } from '../../../attest/oci/session.ts';
-import { isLoopback } from '../../../base/proxy.ts';
+import { isLoopback, proxyVariables } from '../../../base/proxy.ts';
 import { MIB } from '../../../base/units.ts';
 import { failed } from './access.ts';
 import { type GitResult, type GitSettings, outputOf, runGit, type Workspace } from './git_program.ts';
@@ -71,7 +71,7 @@ async function routeTo(stated: string, workspace: Workspace, rules: NetworkRules
   if (!WEB.test(target)) {
     // The user's settings for ssh may name a jump host, which resolves the name as a proxy does.
     await checkName(host, strict);
-    return { address, env: { GIT_ALLOW_PROTOCOL: 'ssh' } };
+    return { address, env: { ...proxyVariables(), GIT_ALLOW_PROTOCOL: 'ssh' } };
   }
   const url = new URL(target);
   if (url.protocol === 'http:' && !isLoopback(url)) throw failed("Git's insteadOf must lead to https");

@@ -46,6 +46,7 @@ function holds(version: Version, term: Term): boolean {
   const firstNonZero = numbers.findIndex((number) => number > 0n);
   switch (operator) {
     case '!=':
+      if (stated === 0) return order !== 0;
       return !isWithin || (stated === 2 && version.preRelease !== term.preRelease);
     case '>':
       return order > 0 && (stated === 0 || !isWithin);
@@ -90,4 +91,5 @@ export function chooseVersion(versions: readonly string[], range: string): strin
 }
 
 /** Whether a tag is a version with three numbers. Flux and Helm ignore other tags, such as `2024` or `v1`, when they resolve a range. */
-export const isVersionTag = (tag: string): boolean => /^v?\d+\.\d+\.\d+(?:$|[-+])/.test(tag);
+export const isVersionTag = (tag: string): boolean =>
+  tag.length <= 128 && /^v?\d+\.\d+\.\d+(?:$|[-+])/.test(tag);
