@@ -27,6 +27,7 @@ import {
 import { openUnloader } from './lazy.ts';
 import { flatten } from './list.ts';
 import { withOrigin } from './locate.ts';
+import { type MixedSection, readMixed } from './mixed.ts';
 import { regionOf } from './region.ts';
 
 /** The total size of files whose Documents stay in memory. Documents of later files are kept without content (`lazy.ts`). */
@@ -158,6 +159,7 @@ function readSource(source: Source, reader: YamlReader): readonly Document[] {
   if (ordinary !== undefined)
     return ordinary.flatMap((section, index) => documentsOf(source, section, index));
   return sectionsOf(source, reader).flatMap((section, index) => {
+    if (section.isOrdinary === true) return documentsOf(source, section, index);
     refuseAliases(source, section);
     // Refuses valid YAML that misleads, such as a key with an invisible character. A remark only warns, for example that `no` means false.
     refuseMisread(source.name, source.bytes, [section.start, section.end]);
@@ -192,9 +194,9 @@ function refuseBytes({ name, bytes }: Source): void {
   throw new EngineError(fault.code, fault.message, { hint: fault.hint, location: { file: name, ...place } });
 }
 
-function sectionsOf({ name, bytes }: Source, reader: YamlReader): readonly YamlSection[] {
+function sectionsOf({ name, bytes }: Source, reader: YamlReader): readonly MixedSection[] {
   try {
-    return reader.read(bytes, name);
+    return readMixed(bytes, reader) ?? reader.read(bytes, name);
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
     const [first, ...more] = error.faults;

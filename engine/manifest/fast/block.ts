@@ -3,6 +3,7 @@
 // and Kubernetes' own, slower reader reads the file. `scan` is the cursor: `at` is its offset, and `indent` the column of the next content,
 // or -1 at the end. `scan.out` takes the JSON, and `scan.tree`, if there is one, the positions for findings.
 import { writeFlow } from './flow.ts';
+import { continuation, plainLineEnd, writePlainLines, writeQuotedLines } from './folded.ts';
 import { writeLiteral } from './literal.ts';
 import { CHAR, giveUp } from './ordinary.ts';
 import { plainScalarType } from './plain.ts';
@@ -17,11 +18,11 @@ const FLOW = 3;
 const LITERAL = 4;
 
 /**
- * The kind of node by its first byte. Nodes that begin with an anchor, alias, tag, `?`, `=`, `<`, `%`, `@` or backquote need Kubernetes'
+ * The kind of node by its first byte. Nodes that begin with an anchor, alias, tag, `?`, `<`, `%`, `@` or backquote need Kubernetes'
  * reader.
  */
 const BEGINS = new Uint8Array(256).fill(PLAIN, 0x80);
-for (const character of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./$()+-~^;\\')
+for (const character of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./$()+-~^;=\\')
   BEGINS[character.charCodeAt(0)] = PLAIN;
 for (const character of '"\'') BEGINS[character.charCodeAt(0)] = QUOTED;
 for (const character of '[{') BEGINS[character.charCodeAt(0)] = FLOW;
@@ -43,13 +44,16 @@ function writeValue(scan: Scan, parent: number): void {
   const { bytes } = scan;
   switch (BEGINS[bytes[scan.at] ?? 0]) {
     case PLAIN:
-      writeScalar(scan);
+      writeScalar(scan, parent);
       endLine(scan);
       break;
-    case QUOTED:
-      writeQuoted(scan);
+    case QUOTED: {
+      const close = closingQuote(scan);
+      if (close < 0) writeQuotedLines(scan, parent);
+      else writeQuoted(scan, close);
       endLine(scan);
       break;
+    }
     case FLOW:
       writeFlow(scan);
       endLine(scan);
@@ -63,23 +67,22 @@ function writeValue(scan: Scan, parent: number): void {
   if (scan.indent > parent) giveUp();
 }
 
-/** Writes a plain scalar, which ends with its line or before a comment. A scalar with `: ` would be a mapping in the wrong place. */
-function writeScalar(scan: Scan): void {
-  const { bytes, end, at: from } = scan;
-  let to = from;
-  let hasEscapes = false;
+/** Writes a plain scalar, which goes on as long as lines are indented more than `parent`. */
+function writeScalar(scan: Scan, parent: number): void {
+  const { bytes, at: from } = scan;
   if (bytes[from] === CHAR.dash && isBlankAt(scan, from + 1)) giveUp();
-  for (let at = from; at < end; at++) {
-    const byte = bytes[at];
-    if (byte === CHAR.newline || (byte === CHAR.hash && bytes[at - 1] === CHAR.space)) break;
-    if (byte === CHAR.space) continue;
-    if (byte === CHAR.tab || (byte === CHAR.colon && isBlankAt(scan, at + 1))) giveUp();
-    if (byte === CHAR.quote || byte === CHAR.backslash) hasEscapes = true;
-    to = at + 1;
-  }
+  const to = plainLineEnd(scan, from);
   scan.tree?.scalar(from);
-  writePlain(scan, { from, to }, plainScalarType(bytes, from, to), hasEscapes);
-  scan.at = to;
+  if (continuation(scan, to, parent) === undefined) {
+    writePlain(scan, { from, to }, plainScalarType(bytes, from, to), hasEscapes(bytes, from, to));
+    scan.at = to;
+  } else writePlainLines(scan, parent);
+}
+
+function hasEscapes(bytes: Uint8Array, from: number, to: number): boolean {
+  for (let at = from; at < to; at++)
+    if (bytes[at] === CHAR.quote || bytes[at] === CHAR.backslash) return true;
+  return false;
 }
 
 /** The end of the key that begins at `scan.at`; 0 if the text is not a key. */

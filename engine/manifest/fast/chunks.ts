@@ -11,9 +11,18 @@ const SEPARATOR_BYTES = 3;
 
 /** The sections (YAML documents) of a file, as Kubernetes' reader returns them; undefined if any is not ordinary. `bytes` must be UTF-8. */
 export function readFast(bytes: Uint8Array): readonly YamlSection[] | undefined {
-  if (!isOrdinary(bytes)) return undefined;
+  return isOrdinary(bytes) ? ifOrdinary(() => new FileReader(bytes).read()) : undefined;
+}
+
+type ByteRange = readonly [start: number, end: number];
+
+/** The byte ranges of the documents of a file, also of empty ones; undefined if a line of `---` is not ordinary. */
+export const documentRanges = (bytes: Uint8Array): readonly ByteRange[] | undefined =>
+  ifOrdinary(() => new FileReader(bytes, 0).ranges());
+
+function ifOrdinary<T>(read: () => T): T | undefined {
   try {
-    return new FileReader(bytes).read();
+    return read();
   } catch (error) {
     if (error instanceof NotOrdinary) return undefined;
     throw error;
@@ -35,27 +44,33 @@ class FileReader {
   #line = 1;
   #lineAt = 0;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, jsonBytes = bytes.length) {
     this.#bytes = bytes;
     this.#buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    this.#out = new JsonWriter(bytes.length);
+    this.#out = new JsonWriter(jsonBytes);
   }
 
   read(): readonly YamlSection[] {
+    for (const [start, end] of this.ranges()) this.#section(start, end);
+    const json = this.#out.take();
+    return this.#sections.map(({ from, to, ...section }) => ({ json: json.subarray(from, to), ...section }));
+  }
+
+  ranges(): readonly ByteRange[] {
     const { length } = this.#bytes;
+    const ranges: ByteRange[] = [];
     let start = 0;
     for (let at = this.#nextSeparator(0); at >= 0; ) {
       const after = this.#separatorEnd(at);
       // A separator at the start of a section belongs to the document after it.
       if (at > start) {
-        this.#section(start, at);
+        ranges.push([start, at]);
         start = after;
       }
       at = this.#nextSeparator(after);
     }
-    if (start < length) this.#section(start, length);
-    const json = this.#out.take();
-    return this.#sections.map(({ from, to, ...section }) => ({ json: json.subarray(from, to), ...section }));
+    if (start < length) ranges.push([start, length]);
+    return ranges;
   }
 
   /** The offset of the next separator, or -1. `at` must be the beginning of a line. */

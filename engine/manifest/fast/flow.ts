@@ -71,7 +71,7 @@ function key(scan: Scan, base: number): void {
   const { bytes, at } = scan;
   const isQuoted = bytes[at] === CHAR.quote || bytes[at] === CHAR.apostrophe;
   const to = isQuoted ? closingQuote(scan) + 1 : plainEnd(scan);
-  if (bytes[to] !== CHAR.colon || bytes[to + 1] !== CHAR.space) giveUp();
+  if (to === 0 || bytes[to] !== CHAR.colon || bytes[to + 1] !== CHAR.space) giveUp();
   writeKey(scan, base, to);
   scan.at = to + 1;
   skipSpaces(scan);

@@ -5,8 +5,8 @@ import { CHAR, giveUp } from './ordinary.ts';
 import { lineEnd, type Scan, toContent } from './scan.ts';
 
 /**
- * Writes the literal (`|`) or folded (`>`) scalar at `scan.at` and moves to the next content. The first line sets the indentation. A header
- * with an indentation indicator, `+` or a comment needs Kubernetes' reader.
+ * Writes the literal (`|`) or folded (`>`) scalar at `scan.at` and moves to the next content. A digit in the header, or else the first
+ * line, sets the indentation. A header with `+` or a comment needs Kubernetes' reader.
  * @param parent column of the collection that contains the scalar
  * @see https://yaml.org/spec/1.1/#id926836  §9.3, as implemented by `scan_block_scalar` of libyaml
  */
@@ -15,12 +15,15 @@ export function writeLiteral(scan: Scan, parent: number): void {
   const isFolded = bytes[scan.at] === CHAR.greater;
   scan.tree?.scalar(scan.at);
   scan.at++;
+  const digit = (bytes[scan.at] ?? 0) - CHAR.zero;
+  const hasDigit = digit >= 1 && digit <= 9;
+  if (hasDigit) scan.at++;
   const isStripped = bytes[scan.at] === CHAR.dash;
   if (isStripped) scan.at++;
   while (scan.at < end && bytes[scan.at] === CHAR.space) scan.at++;
   if (bytes[scan.at] !== CHAR.newline || scan.at >= end) giveUp();
   scan.at++;
-  const indent = indentOf(scan, parent);
+  const indent = hasDigit ? parent + digit : indentOf(scan, parent);
   out.byte(CHAR.quote);
   const wasFinal = isFolded ? foldLines(scan, indent) : copyLines(scan, indent);
   if (wasFinal && !isStripped) out.ascii('\\n');

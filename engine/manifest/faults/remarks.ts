@@ -11,9 +11,12 @@ import type { TreeNode } from '../syntax.ts';
 const WORDS = '[yYnN]|[yY]es|YES|[nN]o|NO|[oO]n|ON|[oO]ff|OFF';
 const WORD = new RegExp(`^(?:${WORDS})$`);
 const OCTAL = /^[-+]?0[0-7_]*[0-7]$/;
-/** Matches every text that may need a remark. Other texts are not parsed with npm's yaml, which saves time. */
+/**
+ * Matches every text that may need a remark. Other texts are not parsed with npm's yaml, which saves time. A word with another word before
+ * or after it on its line is only a part of a value.
+ */
 const MAYBE = new RegExp(
-  `(?:^|[\\s,[{:&!-])(?:${WORDS}|[-+]?0[0-7_]+|[-+]?\\d[0-9a-fA-FxobXOB_.eE+-]*:)(?=$|[\\s,\\]}:])`,
+  `(?:^|[\\s,[{:&!-])(?:(?:${WORDS})(?! [A-Za-z])(?<! [A-Za-z]{1,30} [A-Za-z]{1,3})|[-+]?0[0-7_]+|[-+]?\\d[0-9a-fA-FxobXOB_.eE+-]*:)(?=$|[\\s,\\]}:])`,
   'm',
 );
 

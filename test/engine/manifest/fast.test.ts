@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import { readFast, readFastTree } from '../../../engine/manifest/fast/index.ts';
+import { readMixed } from '../../../engine/manifest/mixed.ts';
 import { compare } from '../../fuzz/compare.ts';
 import { fuzz, isTelling } from '../../fuzz/run.ts';
 import { decodeJsonText, reader } from './reader.ts';
@@ -32,6 +33,14 @@ const TAKEN: readonly (readonly [name: string, text: string, json: string])[] = 
   ['a literal scalar', 'a: |\n  b\n\n   c\n\nd: e\n', '{"a":"b\\n\\n c\\n","d":"e"}'],
   ['a literal scalar without its break', 'a: |-\n  b\n\n', '{"a":"b"}'],
   ['a literal scalar at the very end', 'a: |\n  b', '{"a":"b\\n"}'],
+  ['a block scalar with an indicator', 'a:\n- b: |2-\n\n     c\n    d\n', '{"a":[{"b":"\\n c\\nd"}]}'],
+  [
+    'a scalar of several lines',
+    'a: no\n  - "c"  \n\n\n d # e\nf: =\n',
+    '{"a":"no - \\"c\\"\\n\\nd","f":"="}',
+  ],
+  ['single quotes over several lines', "- 'a: ''b''  \n\n  \\\n  '\n", '["a: \'b\'\\n\\\\ "]'],
+  ['double quotes over several lines', 'a: "b \\\n  \\ c\\n\n  d"\n', '{"a":"b  c\\n d"}'],
   ['a folded scalar', 'a: >\n  b\n  c\n\n  d\n   e\n  f\n', '{"a":"b c\\nd\\n e\\nf\\n"}'],
   ['flow collections', 'a: {b: [c, "d"], e: {}, f: []}\n', '{"a":{"b":["c","d"],"e":{},"f":[]}}'],
   ['text beyond ASCII', 'a: b\nä: 😀 – “x”\n', '{"a":"b","ä":"😀 – “x”"}'],
@@ -54,8 +63,11 @@ const LEFT: readonly (readonly [name: string, text: string])[] = [
   ['an end of a document', 'a: b\n...\n'],
   ['content behind a separator', '--- a: b\n'],
   ['four dashes', 'a: b\n----\nc: d\n'],
-  ['a scalar of two lines', 'a: b\n  c\n'],
-  ['a quoted scalar of two lines', 'a: "b\n  c"\n'],
+  ['a scalar that goes on behind a comment', 'a: b\n  # c\n  d\n'],
+  ['a date and its time on two lines', 'a: 2001-12-14\n  21:59:43\n'],
+  ['a quoted scalar that is not indented', 'a: "b\nc"\n'],
+  ['a key of two lines', '"a\n b": c\n'],
+  ['a quoted scalar of two lines in brackets', 'a: ["b\n  c"]\n'],
   ['a flow collection of two lines', 'a: [b,\n  c]\n'],
   ['a flow pair', 'a: [b: c]\n'],
   ['a flow mapping without spaces', 'a: {"b":c}\n'],
@@ -102,7 +114,7 @@ const LEFT: readonly (readonly [name: string, text: string])[] = [
   ['text behind a quote', 'a: "b"c\n'],
   ['a comment glued to a quote', 'a: "b"#c\n'],
   ['a block scalar that keeps its breaks', 'a: |+\n  b\n'],
-  ['a block scalar with an indicator', 'a: |2\n  b\n'],
+  ['a block scalar with its indicators reversed', 'a: |-2\n  b\n'],
   ['a comment behind a block header', 'a: | # c\n  b\n'],
   ['an empty block scalar', 'a: |\nb: c\n'],
   ['a blank line longer than the block', 'a: |\n    \n  b\n'],
@@ -139,6 +151,32 @@ describe('the fast YAML reader', () => {
 
   it('leaves a whole file to the full reader if it cannot read one document', () => {
     expect(fast('a: b\n---\nc: yes\n')).toBeUndefined();
+  });
+});
+
+describe('a file with ordinary and unusual documents', () => {
+  const mixed = (text: string) =>
+    readMixed(Buffer.from(text), reader)?.map(({ json, ...rest }) => ({
+      ...rest,
+      json: decodeJsonText(json),
+    }));
+
+  it('has the sections of the full reader, which reads only the unusual ones', () => {
+    const text = '---\na: b\n---\n---\n# 1\nc: yes\n---\n# nothing\n---\n\nd: e\n';
+    const whole = reader.read(Buffer.from(text));
+    expect(mixed(text)).toEqual(
+      whole.map(({ json, ...rest }, at) => ({ ...rest, json: decodeJsonText(json), isOrdinary: at !== 1 })),
+    );
+    expect(whole).toHaveLength(3);
+  });
+
+  it.each([
+    ['a fault', 'a: b\n---\nc: 1\nc: 2\n'],
+    ['a document that looks like JSON', 'a: b\n---\n{"c": 1}\n'],
+    ['content behind a separator', 'a: yes\n--- c\n'],
+    ['many aliases', `a: b\n---\nc: &c ${'x'.repeat(200)}\nd: [${'*c,'.repeat(50)}]\n`],
+  ])('is left whole to the full reader if it has %s', (_, text) => {
+    expect(mixed(text)).toBeUndefined();
   });
 });
 
