@@ -61,10 +61,12 @@ export const ENVIRONMENT_BINDINGS: Readonly<Record<string, Binding>> = {
   ...Object.fromEntries(
     `name tier cluster namespaces namespaceSelector namespacesFrom clusterScoped kubernetes apiVersions values packs enforce rules existing
     failOn against accepted attestations require enforceRecord mutations rollback reinstate startWithin completeWithin approvals requester
-    callers breakGlass onCall implicitDeletes`
+    generators callers breakGlass onCall implicitDeletes`
       .split(/\s+/)
       .map((key) => [key, 'bound']),
   ),
+  // Paths only choose the objects, and approvals and records list those.
+  paths: 'free',
   // A grace keeps waiting changes valid, so adding one must not void them.
   grace: 'free',
   // The requester is checked when the change is released.

@@ -2,8 +2,10 @@
 // The types of the sections of the Project (`countersign.yaml`). project.schema.json validates them, and project.ts reads the file.
 import type { Enforce, Enforcements } from '../evaluate/decide/enforcement.ts';
 import type { Severity } from '../evaluate/decide/finding.ts';
+import type { JsonObject } from '../manifest/document.ts';
 import type { EnvironmentDelivery } from './delivery.ts';
 import type { ApprovalRule, BreakGlassRule } from './people.ts';
+import type { EnvironmentValues } from './values.ts';
 
 /** Which attestations are fetched. They must be signed by a signer that is trusted for `provenance` in this environment. */
 export interface Attestations {
@@ -179,10 +181,16 @@ export interface Environment extends EnvironmentDelivery {
   readonly existing?: 'warn' | 'deny';
   /** The severity from which denials of rules block. Below it they warn. Absent: all of them block. */
   readonly failOn?: Severity;
+  /** The folders, files and patterns that a check without a path reads for this environment. */
+  readonly paths?: readonly string[];
+  /** The names of the other environments. Set in a loaded Project beside `paths`; it is no key of the file. */
+  readonly siblings?: readonly string[];
   /** Files of Helm values for charts that are checked for this environment. Files of `--values` override them. */
-  readonly values?: readonly string[];
+  readonly values?: EnvironmentValues;
   /** API versions that charts see in addition to those of Kubernetes, such as `monitoring.coreos.com/v1`. */
   readonly apiVersions?: readonly string[];
+  /** The items of an ApplicationSet's generators that ask a cluster or a service, by `KIND` or `SET/KIND`. */
+  readonly generators?: Readonly<Record<string, readonly JsonObject[]>>;
   /** How long after an allow its set may be applied for the first time: `30m`, `8h` or `7d` (the maximum). */
   readonly startWithin?: string;
   /** How many years the stored inputs of this environment are kept. Absent: for ever. */

@@ -8,7 +8,10 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startTally } from '../cluster/checks/tally.ts';
 import { built, type GoProgram } from '../cluster/go.ts';
+import { program as installed } from '../cluster/programs.ts';
+import { compareApplicationSets } from './argo/compare.ts';
 import { ourArguments, type RenderCase, renderCases } from './cases.ts';
+import { HELMFILE_CASES, helmfileFault } from './helmfiles.ts';
 
 /** As the project's own releases are built, for the versions of Kubernetes and of Helm that charts may print. */
 const HELM = [
@@ -74,6 +77,11 @@ async function main(): Promise<number> {
     cases.length < 30 ? `there are ${cases.length}` : undefined,
   );
   for (const one of cases) await check(one.name, () => faultOf(one, programs));
+  await compareApplicationSets(tally);
+  for (const one of HELMFILE_CASES)
+    await check(`helmfile: ${one.path}, ${one.environment ?? 'default'}`, () =>
+      helmfileFault(one, installed('helmfile'), [...programs.values()]),
+    );
   print(`${tally.passed()} passed, ${tally.failed()} failed`);
   return tally.failed() === 0 ? 0 : 1;
 }

@@ -1,15 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Translates an Argo CD Application into the renderings (Helm, Kustomize or plain files) that give the objects which Argo CD would apply.
-import { recognise } from '../../recognise.ts';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { KUSTOMIZATIONS } from '../../recognise.ts';
 import type { GitOpsContext, Plan } from '../context.ts';
 import { ignoredFieldWarnings } from '../ignored_fields.ts';
+import { uncheckedBy } from '../run.ts';
 import type { SpecNode, UnsupportedFields } from '../spec.ts';
 import { directoryPlan } from './directory.ts';
+import { eachOf, type Outcomes } from './each.ts';
 import type { BuildEnvironment } from './environment.ts';
 import { chartPlan } from './helm.ts';
 import { editOf } from './kustomize.ts';
 import { createdNamespace } from './namespace.ts';
 import { type ApplicationName, isBesideArgo, overridden } from './override.ts';
+import { foreignAt, isFile, type Repository, stated } from './repository.ts';
+import { mayLoadOutside } from './settings.ts';
+import { type ApplicationSources, openSources } from './sources.ts';
 
 const IGNORED = ['project', 'info', 'revisionHistoryLimit'];
 const HYDRATED: UnsupportedFields = {
@@ -27,10 +34,11 @@ const OPERATION: UnsupportedFields = Object.fromEntries(
 
 /**
  * Plans the rendering of an Application as Argo CD would do it: one plan for each source, in order, and first one for a Namespace that Argo
- * CD creates with labels or annotations. A source that only provides values files has no plan. A `SpecNode` is a field of the manifest. Its
- * `allowOnly(used, ignored, unsupported)` refuses every field that is in neither of the first two lists.
+ * CD creates with labels or annotations. A source that only provides values files has no plan. A source that cannot be planned has a
+ * refusal instead, and does not block the others.
+ * @throws {EngineError} RENDER_SOURCE for a field that concerns all sources
  */
-export function argoApplication(application: SpecNode, context: GitOpsContext): readonly Plan[] {
+export function argoApplication(application: SpecNode, context: GitOpsContext): Outcomes<Plan> {
   const spec = application.at('spec');
   spec.allowOnly(['source', 'sources', 'destination', 'syncPolicy', 'ignoreDifferences'], IGNORED, HYDRATED);
   application.at('operation').at('sync').refuseFields(OPERATION);
@@ -40,8 +48,8 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
   const own: ApplicationName = { name: name?.requiredText() ?? '', namespace: namespace?.text() };
   const settings: ApplicationSettings = {
     application: own,
-    namespace: spec.at('destination').at('namespace').text() ?? 'default',
-    refs: new Set(sources.flatMap((source) => source.at('ref').text() ?? [])),
+    namespace: stated(spec.at('destination').at('namespace')) ?? 'default',
+    sources: openSources(sources, context),
     environment: {
       // For an Application outside Argo CD's default namespaces, this name depends on where Argo CD is installed.
       ...(isBesideArgo(own) ? { ARGOCD_APP_NAME: own.name } : {}),
@@ -49,25 +57,23 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
       ARGOCD_APP_PROJECT_NAME: spec.at('project').text() ?? 'default',
     },
   };
-  const plans = sources.flatMap((source) => sourcePlan(source, settings, context));
-  const warnings = [...ignoreDifferencesWarnings(spec), ...otherRepositories(sources)];
-  return [...createdNamespace(spec, settings.application), ...plans].map((plan, index) =>
-    index === 0 ? { ...plan, warnings: [...(plan.warnings ?? []), ...warnings] } : plan,
+  const kept = ignoreDifferencesWarnings(spec);
+  const { results, refusals } = eachOf(sources, (source) => sourcePlan(source, settings));
+  const warnings = [...kept, ...settings.sources.warnings()];
+  const unchecked = settings.sources.unfetched().map((error) => ({
+    ...uncheckedBy(error, `Application ${own.name}`),
+    reason: `${error.message}, so the files of the work tree were checked instead`,
+  }));
+  const plans = [...createdNamespace(spec, settings.application), ...results].map((plan, index) =>
+    index === 0
+      ? {
+          ...plan,
+          warnings: [...(plan.warnings ?? []), ...warnings],
+          ...(unchecked.length > 0 && { unchecked }),
+        }
+      : plan,
   );
-}
-
-/** Warnings about sources in several repositories. All files are read below one root folder, which may lack the files of the others. */
-function otherRepositories(sources: readonly SpecNode[]): readonly string[] {
-  const urls = sources
-    .filter((source) => !source.at('chart').isPresent)
-    .flatMap((source) => source.at('repoURL').text() ?? [])
-    .map((url) => url.replace(/(?:\.git)?\/*$/, ''));
-  return [...new Set(urls)]
-    .slice(1)
-    .map(
-      (url) =>
-        `the files of ${url} are read from the same root folder as those of ${urls[0]}: check that it contains both`,
-    );
+  return { results: plans, refusals };
 }
 
 /**
@@ -94,13 +100,13 @@ const refuseManager = (manager: SpecNode): never =>
   );
 
 /**
- * The settings that all sources of an Application share. `namespace` is the destination of its objects, `refs` has the names by which
- * values files refer to other sources (`$name/…`), and `environment` has variables such as `$ARGOCD_APP_NAME`.
+ * The settings that all sources of an Application share. `namespace` is the destination of its objects, and `environment` has
+ * variables such as `$ARGOCD_APP_NAME`.
  */
 interface ApplicationSettings {
   readonly application: ApplicationName;
   readonly namespace: string;
-  readonly refs: ReadonlySet<string>;
+  readonly sources: ApplicationSources;
   readonly environment: BuildEnvironment;
 }
 
@@ -112,17 +118,14 @@ const PLUGIN: UnsupportedFields = {
 };
 
 /** Plans one source as a Kustomize build, plain files or a chart. Empty for a source that only provides values files to others. */
-function sourcePlan(
-  source: SpecNode,
-  settings: ApplicationSettings,
-  context: GitOpsContext,
-): readonly Plan[] {
-  const onlyProvidesFiles =
-    source.at('ref').isPresent && !source.at('path').isPresent && !source.at('chart').isPresent;
-  if (onlyProvidesFiles) return [];
-  const path = pathOf(source, context);
+function sourcePlan(source: SpecNode, settings: ApplicationSettings): readonly Plan[] {
+  const [ref, folder, chart] = ['ref', 'path', 'chart'].map((key) => stated(source.at(key)));
+  if (ref !== undefined && folder === undefined && chart === undefined) return [];
+  // Nothing is fetched for a source that cannot be rendered anyway.
+  source.refuseFields(PLUGIN);
+  const { repository, path } = settings.sources.open(source);
   // Argo CD merges the `.argocd-source*.yaml` files of that folder into the source.
-  const merged = overridden(source, path, settings.application, context);
+  const merged = overridden(source, path, settings.application, repository);
   merged.allowOnly(
     ['path', 'chart', 'ref', 'helm', 'kustomize', 'directory'],
     ['repoURL', 'targetRevision', 'tagPrefix', 'name'],
@@ -130,15 +133,29 @@ function sourcePlan(
   );
   const environment = { ...settings.environment, ...environmentOf(source) };
   const type = typeOf(merged, path);
-  if (type === 'kustomize') {
-    const edit = editOf(merged.at('kustomize'), path, environment);
-    const changedBy = { fields: merged.at('kustomize'), folder: path };
-    return [{ kind: 'kustomize', source: { path, root: context.root, edit, changedBy } }];
-  }
-  if (type === 'directory') return [directoryPlan(merged.at('directory'), path, context)];
-  const isPacked = recognise(path) === 'archive';
-  const release = settings.application.name;
-  return [chartPlan(merged.at('helm'), { ...settings, path, isPacked, release, environment }, context)];
+  if (type === 'kustomize') return [kustomizePlan(merged.at('kustomize'), path, environment, repository)];
+  if (type === 'directory') return [directoryPlan(merged.at('directory'), path, repository)];
+  const { namespace, application, sources } = settings;
+  const scope = { path, isPacked: isFile(path), refs: sources.refs, environment };
+  return [chartPlan(merged.at('helm'), { ...scope, namespace, release: application.name }, repository)];
+}
+
+function kustomizePlan(
+  kustomize: SpecNode,
+  path: string,
+  environment: BuildEnvironment,
+  repository: Repository,
+): Plan {
+  const edit = editOf(kustomize, path, environment);
+  const changedBy = { fields: kustomize, folder: path };
+  return {
+    kind: 'kustomize',
+    source: {
+      ...{ path, root: repository.root, edit, changedBy },
+      ...foreignAt(path, repository),
+      ...(mayLoadOutside(repository.objects) && { isUnrestricted: true }),
+    },
+  };
 }
 
 const environmentOf = (source: SpecNode): BuildEnvironment => ({
@@ -151,24 +168,16 @@ const TYPES = ['helm', 'kustomize', 'directory'] as const;
 
 /** The tool that renders a source: the one that the source has settings for. Without settings, the content of the folder decides. */
 function typeOf(source: SpecNode, path: string): (typeof TYPES)[number] {
-  const [stated, other] = TYPES.filter((type) => source.at(type).isPresent);
+  const [chosen, other] = TYPES.filter((type) => source.at(type).isPresent);
   if (other !== undefined)
     return source
       .at(other)
       .refuse(
-        `cannot be combined with ${JSON.stringify(stated)}`,
+        `cannot be combined with ${JSON.stringify(chosen)}`,
         'Argo CD uses only one of them: remove the other',
       );
-  if (stated !== undefined) return stated;
-  const kind = recognise(path);
-  if (kind === 'kustomize') return 'kustomize';
-  return kind === 'plain' ? 'directory' : 'helm';
-}
-
-/** The local path of a source. A remote chart is refused unless the user passed a copy with `--chart` (`context.chart`). */
-function pathOf(source: SpecNode, context: GitOpsContext): string {
-  const chart = source.at('chart').text();
-  if (chart !== undefined)
-    return context.chart ?? source.at('chart').refuseRemote(`chart ${JSON.stringify(chart)}`);
-  return context.present(source.at('path'), source.at('path').requiredText());
+  if (chosen !== undefined) return chosen;
+  // Argo CD prefers a kustomization to a chart in the same folder.
+  if (KUSTOMIZATIONS.some((name) => existsSync(join(path, name)))) return 'kustomize';
+  return isFile(path) || existsSync(join(path, 'Chart.yaml')) ? 'helm' : 'directory';
 }

@@ -8,9 +8,10 @@ import { fieldOf, type JsonValue, type Source } from '../../../manifest/index.ts
 import { type Glob, matches, parseGlob } from '../../../policy/bundle/manifest/glob.ts';
 import type { YamlReader } from '../../../toolchain/yaml.ts';
 import { utf8OrUndefined } from '../../text.ts';
-import type { GitOpsContext, Plan } from '../context.ts';
+import type { Plan } from '../context.ts';
 import type { SpecNode } from '../spec.ts';
 import { isOverride } from './override.ts';
+import type { Repository } from './repository.ts';
 
 const MANIFEST = /\.(?:yaml|yml|json|jsonnet)$/;
 const JSONNET = /\.jsonnet$/;
@@ -23,7 +24,7 @@ const SKIP = '+argocd:skip-file-rendering';
  * @throws {EngineError} RENDER_SOURCE for Jsonnet | INPUT_*
  * @see https://argo-cd.readthedocs.io/en/stable/user-guide/directory/
  */
-export function directoryPlan(directory: SpecNode, path: string, context: GitOpsContext): Plan {
+export function directoryPlan(directory: SpecNode, path: string, context: Repository): Plan {
   directory.allowOnly(['recurse', 'include', 'exclude', 'disableExtensionFilter', 'jsonnet']);
   const isWanted = filterOf(directory);
   const warnings: string[] = [];
@@ -31,7 +32,7 @@ export function directoryPlan(directory: SpecNode, path: string, context: GitOps
     .files(path, directory.at('recurse').flag() ? 'unlinked' : 'none')
     .filter(isWanted)
     .flatMap((name): readonly Source[] => {
-      const file = { name: join(path, name), bytes: context.read(join(path, name)) };
+      const file = { name: context.shown(join(path, name)), bytes: context.read(join(path, name)) };
       const reason = reasonToSkip(file, context.yaml);
       if (reason === undefined) return JSONNET.test(name) ? refuseJsonnet(directory, file.name) : [file];
       // An `.argocd-source*.yaml` holds settings and never has objects, so it needs no warning.
@@ -39,7 +40,7 @@ export function directoryPlan(directory: SpecNode, path: string, context: GitOps
       return [];
     });
   if (sources.length > 0) return { kind: 'files', sources, warnings };
-  throw new EngineError('INPUT_EMPTY', `no manifest for Argo CD in ${JSON.stringify(path)}`, {
+  throw new EngineError('INPUT_EMPTY', `no manifest for Argo CD in ${JSON.stringify(context.shown(path))}`, {
     location: directory.location(),
     hint: 'if the manifests are in subfolders, set "directory.recurse" to true',
   });

@@ -1,23 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Translates the `helm` settings of an Argo CD Application into a job for the chart renderer, with the values in the order in which Argo CD
 // applies them.
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { ValueStep } from '../../program.ts';
 import { decodeValuesFile } from '../../text.ts';
-import type { GitOpsContext, Plan } from '../context.ts';
+import type { Plan } from '../context.ts';
 import type { SpecNode } from '../spec.ts';
+import { allOf, eachOf } from './each.ts';
 import { type BuildEnvironment, expanded } from './environment.ts';
+import { type FileScope, fileAt, type NamedFile } from './files.ts';
+import { foreignAt, isUrl, type Repository, stated } from './repository.ts';
 
 /** The data that all sources of an Application share, with the path of the chart of this source. */
-export interface ChartSourceSettings {
-  readonly path: string;
-  readonly isPacked: boolean;
+export interface ChartSourceSettings extends FileScope {
   readonly release: string;
   readonly namespace: string;
-  /** Names of the sources that provide files to other sources. */
-  readonly refs: ReadonlySet<string>;
-  readonly environment: BuildEnvironment;
 }
 
 /** The fields of `helm` that change the rendered objects. */
@@ -41,74 +37,58 @@ export const HELM_FIELDS = [
  * Plans the rendering of a chart with the settings that Argo CD passes to `helm template`. `helm` is that field of the manifest: its
  * `allowOnly` refuses unknown fields, and its `refuse` throws an error at its line.
  */
-export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, context: GitOpsContext): Plan {
+export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, repository: Repository): Plan {
   helm.allowOnly(HELM_FIELDS, ['version', 'passCredentials']);
-  const kubeVersion = helm.at('kubeVersion').text();
+  const kubeVersion = stated(helm.at('kubeVersion'));
   const apiVersions = helm.at('apiVersions').texts();
+  const files = valueFiles(helm, settings, repository);
+  const given = fileParametersOf(helm.at('fileParameters'), settings, repository);
   return {
     kind: 'chart',
     source: {
       path: settings.path,
-      root: context.root,
+      root: repository.root,
+      ...foreignAt(settings.path, repository),
       job: {
-        release: helm.at('releaseName').text() ?? settings.release,
-        namespace: helm.at('namespace').text() ?? settings.namespace,
+        release: stated(helm.at('releaseName')) ?? settings.release,
+        namespace: stated(helm.at('namespace')) ?? settings.namespace,
         includeCrds: !helm.at('skipCrds').flag(),
         skipTests: helm.at('skipTests').flag(),
         skipSchema: helm.at('skipSchemaValidation').flag(),
-        ...context.cluster,
+        ...repository.cluster,
         ...(kubeVersion === undefined ? {} : { kubeVersion }),
         ...(apiVersions.length === 0 ? {} : { apiVersions }),
         values: [
-          ...valueFiles(helm, settings, context),
+          ...files,
           ...inlineValues(helm),
           ...parametersOf(helm.at('parameters'), settings.environment),
-          ...fileParametersOf(helm.at('fileParameters'), settings, context),
+          ...given.map(({ step }) => step),
         ],
       },
-      readGiven: context.read,
+      readGiven: (path) => given.find(({ file }) => file.name === path)?.file.read() ?? repository.read(path),
     },
   };
 }
 
 /** Reads `valueFiles` in their order. Each becomes a `ValueStep`: one change of the chart's values, which later steps override. */
-function valueFiles(
-  helm: SpecNode,
-  settings: ChartSourceSettings,
-  context: GitOpsContext,
-): readonly ValueStep[] {
+function valueFiles(helm: SpecNode, scope: FileScope, repository: Repository): readonly ValueStep[] {
   const mayMiss = helm.at('ignoreMissingValueFiles').flag();
   const seen = new Set<string>();
-  return helm
-    .at('valueFiles')
-    .list()
-    .flatMap((file) => {
-      const path = fileAt(file, settings, context);
-      if (/[*?[]/.test(path))
-        return file.refuse('is a pattern, which versions of Argo CD handle differently', 'list each file');
-      if (seen.has(path))
-        return file.refuse(
-          'is listed twice, which versions of Argo CD handle differently',
-          'list the file once, at the position where its values should apply',
-        );
-      seen.add(path);
-      if (mayMiss && !existsSync(path)) return [];
-      return [{ kind: 'yaml' as const, name: path, text: decodeValuesFile(path, context.read(path)) }];
-    });
-}
-
-/** The path of a file: relative to the folder of the source, to the repository (`/…`), or to another source (`$ref/…`). */
-function fileAt(file: SpecNode, settings: ChartSourceSettings, context: GitOpsContext): string {
-  const written = file.requiredText();
-  const [, ref = '', rest = ''] = /^\$([^/]+)(\/.*)$/.exec(written) ?? [];
-  const isFromOtherSource = settings.refs.has(ref);
-  if (ref !== '' && !isFromOtherSource && !/^\{?ARGOCD_/.test(ref))
-    return file.refuse(`refers to an unknown source: ${JSON.stringify(ref)}`);
-  const name = expanded(file, settings.environment, isFromOtherSource ? rest : written);
-  if (/^[a-z][a-z0-9+.-]*:\/\//i.test(name)) return file.refuseRemote(`file ${JSON.stringify(name)}`);
-  if (name.startsWith('/')) return context.below(file, name);
-  if (!settings.isPacked) return join(settings.path, name);
-  return file.refuse('is in a packed chart', 'unpack the chart, and pass its folder with --chart');
+  const stepsOf = (field: SpecNode): readonly ValueStep[] => {
+    const { name, exists, isForeign, read } = fileAt(field, scope, repository);
+    if (!isUrl(field.requiredText()) && /[*?[]/.test(name))
+      return field.refuse('is a pattern, which versions of Argo CD handle differently', 'list each file');
+    if (mayMiss && !exists) return [];
+    if (seen.has(name))
+      return field.refuse(
+        'is listed twice, which versions of Argo CD handle differently',
+        'list the file once, at the position where its values should apply',
+      );
+    seen.add(name);
+    const text = decodeValuesFile(name, read());
+    return [{ kind: 'yaml', name, text, ...(isForeign && { locate: () => field.location() }) }];
+  };
+  return allOf(eachOf(helm.at('valueFiles').list(), stepsOf));
 }
 
 /** The values in the Application itself. If there are both, Argo CD uses `valuesObject` and ignores `values`. */
@@ -152,12 +132,13 @@ function parametersOf(parameters: SpecNode, environment: BuildEnvironment): read
 
 const fileParametersOf = (
   parameters: SpecNode,
-  settings: ChartSourceSettings,
-  context: GitOpsContext,
-): readonly ValueStep[] =>
+  scope: FileScope,
+  repository: Repository,
+): readonly { readonly step: ValueStep; readonly file: NamedFile }[] =>
   parameters.list().map((parameter) => {
     parameter.allowOnly(['name', 'path']);
     const name = parameter.at('name').requiredText();
-    const text = `${name}=${escaped(fileAt(parameter.at('path'), settings, context))}`;
-    return { kind: 'file', name, text, locate: () => parameter.location() };
+    const file = fileAt(parameter.at('path'), scope, repository);
+    const text = `${name}=${escaped(file.name)}`;
+    return { file, step: { kind: 'file', name, text, locate: () => parameter.location() } };
   });

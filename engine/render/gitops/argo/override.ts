@@ -2,15 +2,14 @@
 // Applies the `.argocd-source.yaml` files of a repository. Argo CD merges them into an Application's settings, so they change the rendered
 // objects too.
 
-import { existsSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { isObject, type JsonValue, readDocumentsIfAny } from '../../../manifest/index.ts';
-import { unpacked } from '../../folder.ts';
-import { recognise } from '../../recognise.ts';
-import type { GitOpsContext } from '../context.ts';
 import { SpecNode } from '../spec.ts';
+import { filesOfArchive } from './files.ts';
 import { HELM_FIELDS } from './helm.ts';
 import { KUSTOMIZE_FIELDS } from './kustomize.ts';
+import { isFile, type Repository } from './repository.ts';
 
 export interface ApplicationName {
   readonly name: string;
@@ -42,29 +41,25 @@ export function overridden(
   source: SpecNode,
   folder: string,
   application: ApplicationName,
-  context: GitOpsContext,
+  context: Repository,
 ): SpecNode {
-  if (recognise(folder) === 'archive') return refuseInArchive(source, folder, application, context);
-  const names = [EVERY, ...ownFile(source, folder, application)].filter((name) =>
-    statSync(join(folder, name), { throwIfNoEntry: false })?.isFile(),
-  );
+  if (isFile(folder)) return refuseInArchive(source, folder, application, context);
+  const names = [EVERY, ...ownFile(source, folder, application)].filter((name) => isFile(join(folder, name)));
   return names.reduce((merged, name) => {
     const over = read(join(folder, name), context);
     return over === undefined ? merged : merge(merged, over, { fixed: FIXED });
   }, source);
 }
 
-/** Refuses a packed chart with override files at its top. `slice(2)` removes the archive and the chart's folder from each path. */
+/** Refuses a packed chart with override files at its top. */
 function refuseInArchive(
   source: SpecNode,
   path: string,
   { name, namespace }: ApplicationName,
-  context: GitOpsContext,
+  context: Repository,
 ): SpecNode {
   const names = [EVERY, fileOf(name), fileOf(`${namespace}_${name}`)];
-  const found = unpacked([{ path: basename(path), bytes: context.read(path) }], true)
-    .map((file) => file.path.split('/').slice(2).join('/'))
-    .find((file) => names.includes(file));
+  const found = filesOfArchive(path, context).find((file) => names.includes(file.name))?.name;
   if (found === undefined) return source;
   return source.refuse(
     `is changed by ${JSON.stringify(found)} in the packed chart`,
@@ -86,8 +81,8 @@ function ownFile(source: SpecNode, folder: string, application: ApplicationName)
   );
 }
 
-function read(path: string, context: GitOpsContext): SpecNode | undefined {
-  const file = { name: path, bytes: context.read(path) };
+function read(path: string, context: Repository): SpecNode | undefined {
+  const file = { name: context.shown(path), bytes: context.read(path) };
   const [document, second] = readDocumentsIfAny(file, context.yaml);
   if (document === undefined) return undefined;
   const spec = new SpecNode(document, file, document.value, '');
