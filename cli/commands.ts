@@ -65,6 +65,11 @@ export const COMMANDS: Readonly<Record<string, CommandEntry<keyof typeof TASKS>>
     summary: 'open a filled example in your browser',
     load: async () => (await import('./demo/demo.ts')).demoOf(COMMANDS),
   },
+  fetch: {
+    task: 'clusters',
+    summary: 'download and pin remote charts and bases',
+    load: async () => (await import('./fetch/fetch.ts')).fetchCommand,
+  },
   render: {
     task: 'clusters',
     summary: 'print what a chart or overlay renders to',

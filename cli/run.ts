@@ -47,7 +47,8 @@ function refuseVersion(rest: readonly string[]): void {
   const end = rest.indexOf('--');
   const flags = end < 0 ? rest : rest.slice(0, end);
   const aside = flags.find((flag) => /^--version(?:=|$)/.test(flag));
-  if (aside === undefined) return;
+  // Beside a remote chart, the flag has a value, as in Helm.
+  if (aside === undefined || flags.some((flag) => /^(?:--repo(?:=|$)|oci:\/\/)/.test(flag))) return;
   throw new UsageError(
     `${JSON.stringify(aside)} cannot be combined with other arguments`,
     `countersign --version prints the version; for a file of that name write ./${aside}`,

@@ -69,7 +69,7 @@ export const ENGINE_HELP = {
   },
   RENDER_DIGEST: {
     cause: 'A remote chart, base or file has other content than countersign.lock pins.',
-    fix: 'Find out why it changed. To accept the new content, run countersign fetch --update.',
+    fix: 'Find out why it changed. To accept the new content, remove its entry from countersign.lock and run countersign fetch.',
   },
   RENDER_SOURCE: {
     cause:
@@ -282,6 +282,10 @@ export const FINDING_HELP = {
   'manifest.kind': {
     cause: 'The document lacks `apiVersion` or `kind`.',
     fix: 'Add both fields, or exclude the file.',
+  },
+  'manifest.unchecked': {
+    cause: 'A chart, release or source was not rendered, or not wholly, so its objects were not checked.',
+    fix: 'Add `--fetch` if it is remote. Otherwise follow the hint, or leave it out with `--exclude PATH`.',
   },
   'manifest.unread': {
     cause: 'A file, chart or overlay cannot be read or rendered, so the check ends with an error.',

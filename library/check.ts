@@ -12,8 +12,11 @@ import { isDefinition, readCustomKinds } from '../engine/schema/index.ts';
 import { openYamlReader, type YamlReader } from '../engine/toolchain/yaml.ts';
 import { acceptedIn } from '../project/accepted.ts';
 import type { BundleSettings } from '../project/bundles/settings.ts';
+import { withSpareDefaults } from '../project/discover/defaults.ts';
 import { withOthers } from '../project/discover/documents.ts';
+import { withoutExcludedTemplates } from '../project/discover/excluded_templates.ts';
 import { placed } from '../project/discover/namespace.ts';
+import { withParts } from '../project/discover/parts.ts';
 import { readAll } from '../project/discover/paths.ts';
 import { withReading } from '../project/discover/reading.ts';
 import { schemaOf } from '../project/discover/schema.ts';
@@ -52,7 +55,11 @@ export async function runCheck(options: CheckOptions): Promise<Decision> {
   // `withReading` opens and closes the renderer of charts and overlays. With `mayLack`, a part that cannot be read does not stop the rest.
   return withReading(
     { ...manifestReadOptions(options, context), mayLack: true },
-    async ({ looking, reading }) => evaluate(await readAll(given, looking, reading), context),
+    async ({ looking, reading }) =>
+      evaluate(
+        withoutExcludedTemplates(await readAll(given, looking, reading), { ...looking, isSigned: false }),
+        context,
+      ),
   );
 }
 
@@ -66,7 +73,7 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
   // The rules decide which other files count: typed ones such as Dockerfiles, and for Conftest rules any file without Kubernetes objects.
   const read = withOthers(withTypedFiles({ inputs, all: own, unread }, policies, how), policies, how);
   const { all } = read;
-  const { sources, warnings, unstable } = read.inputs;
+  const { sources, warnings, unstable, unchecked = [] } = read.inputs;
   for (const text of [...warnings, ...prepared.warnings, ...missingFiles(all, policies)]) host.warn(text);
   for (const text of prepared.notes) host.note(text);
   const customKinds = all.some(isDefinition) ? readCustomKinds(all) : undefined;
@@ -81,7 +88,7 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
     ...(await standingOf(context)),
   };
   const facts = await factsOf(documents, context);
-  const change = { phase: 'check', operation: 'CREATE', documents, sources, ...facts } as const;
+  const change = { phase: 'check', operation: 'CREATE', documents, sources, unchecked, ...facts } as const;
   const time = host.now();
   const isRequired = environment?.implicitDeletes === 'deny';
   const chosen =
@@ -91,7 +98,10 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
   const evaluated = openEvaluator(rules).review(chosen, { time, id: uuidv7(time) });
   // Add findings for objects that differ in each rendering (`unstable`), and an error for each part that could not be read.
   const decision = withUnread(withUnstable(evaluated, unstable).decision, read.unread);
-  const complete = await withPlaces(decision, { sources, documents: all });
+  const complete = withSpareDefaults(
+    await withPlaces(withParts(decision, read), { sources, documents: all }),
+    sources,
+  );
   if (found === undefined || environment === undefined) return complete;
   const accepted = acceptedIn({ decision: complete, documents, sources }, environment, {
     found,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adapts the manifests that a library caller passes to the reader of the command line, which finds files and renders charts and overlays.
+import { join } from 'node:path';
 import type { Source } from '../engine/index.ts';
 import { openYamlReader } from '../engine/toolchain/yaml.ts';
 import { excluderOf } from '../project/discover/exclude.ts';
@@ -8,6 +9,7 @@ import type { RenderedFor } from '../project/discover/settings.ts';
 import type { Host } from '../project/host.ts';
 import { findInstallation } from '../project/installation.ts';
 import type { LoadedProject } from '../project/project.ts';
+import { isCacheOf, openRemotes } from '../project/remote/index.ts';
 import { UsageError } from '../project/usage.ts';
 import type { Manifest } from './options.ts';
 
@@ -28,12 +30,21 @@ export function manifestReadOptions(
   },
 ): Omit<ReadManifestsOptions, 'mayLack'> {
   const { toolchain } = findInstallation();
+  const excluders = [excluderOf(found?.project.exclude ?? [], found?.directory ?? '.'), isCacheOf(host)];
   return {
     ...{ toolchain, environment, namespace },
     reader: openYamlReader(toolchain),
     now: host.now(),
     environ: host.env,
-    isExcluded: excluderOf(found?.project.exclude ?? [], found?.directory ?? '.'),
+    // The library uses what `countersign fetch` has pinned and cached, and downloads nothing.
+    find: openRemotes({
+      lock: join(found?.directory ?? '', 'countersign.lock'),
+      host,
+      plainHttp: false,
+      privateHosts: [],
+      isSigned: true,
+    }).find,
+    isExcluded: (path) => excluders.some((isExcluded) => isExcluded(path)),
     stdin: () => Promise.reject(new UsageError('"-" is not a path', 'pass the text as {name, content}')),
   };
 }

@@ -11,6 +11,7 @@ import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import { type Args, type Command, excluding, withTopic } from '../args.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
+import { openFetching } from '../fetch/fetching.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FAIL_ON_FLAG, failOnOf } from '../flags/fail_on.ts';
 import { FILE_FLAG } from '../flags/file.ts';
@@ -54,11 +55,12 @@ export const check: Command = {
   details: [
     'PATH is a file or a folder; - is standard input. Without a path, this folder is checked, except what Git ignores, hidden folders',
     'and node_modules. Helm charts, Kustomize overlays and sources of Flux and Argo CD are rendered first. Files without Kubernetes',
-    'objects are left out and counted.',
+    'objects are left out and counted. PATH may also be a remote chart: oci://HOST/PATH/NAME:VERSION, or its name with --repo.',
+    'If environments name their paths, each is checked with its own, and then the files that belong to none.',
     'Without a Project, --policy and --pack, the shipped pack "baseline" is used: its newest version, or version 1 with a PATH.',
     'Exit code: 0 allowed, 1 denied, 2 usage, 3 input, 4 policy, 5 trust; 2 and above are errors.',
   ].join('\n'),
-  first: 'env policy pack namespace values format fail-on against fix record watch'.split(' '),
+  first: 'env fetch policy pack namespace values format fail-on against fix record watch'.split(' '),
   flags: {
     ...FILE_FLAG,
     policy: {
@@ -73,7 +75,7 @@ export const check: Command = {
     },
     env: {
       value: 'NAME',
-      help: 'environment of the Project to check for; all: each of them, with its own values',
+      help: 'environment of the Project to check for; all: each of them (the default if environments name their paths)',
     },
     project: {
       value: 'FILE',
@@ -174,11 +176,14 @@ async function checkAndReport(args: Args, io: Io, targets: readonly ReportTarget
   refuseIdleState(args, found);
   const tokens = await tokensOf(args, found?.project, io);
   const key = isRecorded ? (await import('../sign/key.ts')).keyOnce(keyRequest(args), io) : undefined;
-  const settings = { args, failOn, key, installation, reader, found, tokens, stated, bundle };
+  const fetching = openFetching({ args, io, found, isSigned: isRecorded });
+  const settings = { args, fetching, failOn, key, installation, reader, found, tokens, stated, bundle };
   if (found !== undefined && selectsAllEnvironments(args, found.project))
-    return checkAllEnvironments(found.project, { args, io, targets }, (environment, shared) =>
-      checkFor(environment, settings, shared),
-    );
+    return checkAllEnvironments(found.project, { args, io, targets }, async (environment, shared) => {
+      if (mode !== undefined)
+        await (await import('./fix/index.ts')).fixFirst(environment, settings, { mode, io: shared, targets });
+      return checkFor(environment, settings, shared);
+    });
   const environment = environmentOf(args, found?.project);
   if (isRecorded && environment === undefined) throw withoutEnvironment();
   const fixed =

@@ -14,13 +14,16 @@ import { refuseTooManyRules } from '../../engine/record/statement.ts';
 import type { Renderer } from '../../engine/render/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
+import { withSpareDefaults } from '../../project/discover/defaults.ts';
 import { type EvaluatedObjects, nameForRecord, withOthers } from '../../project/discover/documents.ts';
+import { withParts } from '../../project/discover/parts.ts';
 import { lazyRenderer } from '../../project/discover/renderer.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
 import { withPlaces } from '../../project/discover/trace_findings.ts';
 import {
   missingFiles,
   objectsBesideDockerfiles,
+  unevaluatedFiles,
   withTypedFiles,
 } from '../../project/discover/typed_files.ts';
 import type { Installation } from '../../project/installation.ts';
@@ -29,6 +32,7 @@ import { type PreparedRules, prepare } from '../../project/policies/prepare.ts';
 import { type LoadedProject, userCache } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
 import type { Args } from '../args.ts';
+import { type Fetching, openFetching } from '../fetch/fetching.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { blockingSeverity } from '../flags/fail_on.ts';
 import { refuseAgainst, refuseIdleFlags } from '../flags/idle.ts';
@@ -62,6 +66,8 @@ export interface CheckSettings {
   readonly reader: YamlReader;
   /** The Project, if there is one. */
   readonly found: LoadedProject | undefined;
+  /** The remotes, if several evaluations share them. */
+  readonly fetching?: Fetching;
   /** The verified claims of the CI job's OIDC id tokens. */
   readonly tokens: Pick<Change, 'oidc'>;
   /** An audit evaluates these objects of a cluster, instead of files from the command line. */
@@ -90,6 +96,7 @@ interface Check {
   readonly bundles: BundleSettings;
   readonly io: Io;
   readonly renderer: Renderer;
+  readonly fetching: Fetching;
 }
 
 /**
@@ -101,17 +108,23 @@ export async function evaluateCheck(
   settings: CheckSettings,
   io: Io,
 ): Promise<EvaluatedCheck> {
-  const { installation, reader } = settings;
-  const renderer = lazyRenderer({ toolchain: installation.toolchain, yaml: reader, now: io.now() });
+  const { installation, reader, args, found } = settings;
+  const fetching = settings.fetching ?? openFetching({ args, io, found, isSigned: isSigned(settings) });
+  const renderer = lazyRenderer({
+    toolchain: installation.toolchain,
+    yaml: reader,
+    find: fetching.find,
+    now: io.now(),
+  });
   try {
-    return await evaluateWith(renderer, environment, settings, io);
+    return await evaluateWith({ renderer, fetching }, environment, settings, io);
   } finally {
     await renderer.close();
   }
 }
 
 async function evaluateWith(
-  renderer: Renderer,
+  tools: Pick<Check, 'renderer' | 'fetching'>,
   environment: Environment | undefined,
   settings: CheckSettings,
   io: Io,
@@ -121,12 +134,13 @@ async function evaluateWith(
   refuseAgainst(args, environment);
   const limit = blockingSeverity(args, found?.project, environment); // findings below this severity only warn
   const needsStatements = usesStatements(args, found?.project, environment);
-  const check: Check = { settings, environment, bundles: bundleSettings(args, io, found), io, renderer };
+  const check: Check = { settings, environment, bundles: bundleSettings(args, io, found), io, ...tools };
 
   const read = await readObjects(check);
   const prepared = await loadRules(check, read);
   const { policies } = prepared.rules;
   const how = { reader, isSigned: isSigned(settings) };
+  if (!how.isSigned) for (const text of unevaluatedFiles(read.inputs, policies)) hostOf(io).note(text);
   // Adds the non-Kubernetes files that the loaded rules evaluate: typed ones such as Dockerfiles, and any others for Conftest rules.
   const objects = await placeObjects(check, withOthers(withTypedFiles(read, policies, how), policies, how));
   if (how.isSigned) nameForRecord(objects.documents, args.positionals);
@@ -159,7 +173,8 @@ async function evaluateWith(
   const { inputs, all, documents } = objects;
   const { sources } = inputs;
   // `withPlaces` traces each finding in a rendered object to the line of its template.
-  const decision = await withPlaces(evaluation.decision, { sources, documents: all });
+  const traced = await withPlaces(withParts(evaluation.decision, objects), { sources, documents: all });
+  const decision = withSpareDefaults(traced, sources);
   const skipped = skippedOf(inputs, all);
   return { evaluation: { ...evaluation, decision }, prepared, skipped, origin, sources, documents };
 }
@@ -171,9 +186,15 @@ interface Objects extends CheckedObjects, EvaluatedObjects {}
 const isSigned = ({ key, isApproved }: CheckSettings): boolean => key !== undefined || isApproved === true;
 
 /** Reads and renders the paths. If the set is signed, unreadable files and renderings that differ each time are errors. */
-async function readObjects({ settings, environment, io, renderer }: Check): Promise<EvaluatedObjects> {
+async function readObjects({
+  settings,
+  environment,
+  io,
+  renderer,
+  fetching,
+}: Check): Promise<EvaluatedObjects> {
   const { args, installation, reader, found, running } = settings;
-  const isExcluded = isExcludedBy(args, found);
+  const isExcluded = isExcludedBy(args, found, io);
   const how = {
     installation,
     reader,
@@ -185,6 +206,7 @@ async function readObjects({ settings, environment, io, renderer }: Check): Prom
     isForAny: args.has('policy') || (found?.project.policies ?? []).length > 0,
     folder: '.',
     renderer,
+    fetching,
   } as const;
   const inputs = running ?? (await withProgress(io, 'reading', () => readInputs(args, io, how)));
   if (isSigned(settings)) await refuseUnstable(inputs);
@@ -247,6 +269,7 @@ async function evaluate(
     operation: 'CREATE',
     documents,
     ...(deletes && { deletes }),
+    ...(inputs.unchecked && { unchecked: inputs.unchecked }),
     // Findings of an audit have no locations: a line number in the response of an API server helps nobody.
     sources: running === undefined ? inputs.sources : [],
     ...facts,
@@ -293,7 +316,7 @@ async function withoutEarlier(
   return evaluateSince(now, environment, {
     setting: settings,
     rules,
-    isExcluded: isExcludedBy(settings.args, settings.found),
+    isExcluded: isExcludedBy(settings.args, settings.found, io),
     documents,
     sources: inputs.sources,
     placed,

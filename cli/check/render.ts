@@ -16,13 +16,15 @@ import { findProject } from '../../project/project.ts';
 import { positionPrefix } from '../../reports/location.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
+import { openFetching } from '../fetch/fetching.ts';
+import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FILE_FLAG } from '../flags/file.ts';
 import { environmentOf } from '../flags/project.ts';
 import { isExcludedBy, SEARCH_FLAGS } from '../flags/search.ts';
 import { readInputs } from '../inputs/render.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import { namespaceFor } from '../inputs/schema.ts';
-import type { Io } from '../io.ts';
+import { hostOf, type Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
 
 export const render: Command = {
@@ -31,11 +33,12 @@ export const render: Command = {
   positionals: '[PATH|-]',
   details: [
     'PATH is the folder of a Helm chart (it holds Chart.yaml), a packed chart (.tgz), a Kustomize folder, a file, or a folder that is searched',
-    'as check searches it. Findings of check have the line numbers of this output. It is the same output as that of helm template and kustomize\nbuild, without those programs: nothing is fetched, no program is run and no cluster is asked.',
+    'as check searches it. Findings of check have the line numbers of this output. It is the same output as that of helm template and kustomize\nbuild, without those programs: no cluster is asked. PATH may also be a remote chart: oci://HOST/PATH/NAME:VERSION, or its name with --repo.',
   ].join('\n'),
   flags: {
     ...FILE_FLAG,
     ...RENDER_FLAGS,
+    ...REGISTRY_FLAGS,
     exclude: SEARCH_FLAGS.exclude,
     digest: {
       help: 'print set.txt instead: the list of objects whose SHA-256 is the set digest in records',
@@ -64,13 +67,16 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       installation,
       reader,
       environment,
+      fetching: openFetching({ args, io, found }),
       // No chart may be left out, because the output is applied, or compared with a record.
       mayLack: false,
-      isExcluded: isExcludedBy(args, found),
+      isExcluded: isExcludedBy(args, found, io),
       ...(args.has('digest') ? { namesObjects: true as const } : {}),
     }),
   );
   for (const warning of inputs.warnings) io.err(`warning: ${oneLine(warning)}\n`);
+  for (const { part, reason, remedy } of inputs.unchecked ?? [])
+    hostOf(io).warn(`${part} is not rendered: ${reason}`, remedy);
   for (const finding of inputs.unstable) io.err(`warning: ${unstableLine(finding)}\n`);
   const { sources, documents } = printableSources(inputs, reader);
   const namespace = namespaceFor(args, environment);

@@ -16,6 +16,7 @@ import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
+import { openFetching } from '../fetch/fetching.ts';
 import { failOnOf } from '../flags/fail_on.ts';
 import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { layoutOf } from '../flags/layout.ts';
@@ -182,9 +183,15 @@ async function withPlan(deployment: Deployment, targets: readonly ReportTarget[]
     );
   if (args.has('rollback')) return carryOut(await planRollback(deployment), targets, deployment);
   if (args.has('remove')) return carryOut(await planRemoval(deployment), targets, deployment);
-  const renderer = lazyRenderer({ toolchain: installation.toolchain, yaml: reader, now: io.now() });
+  const fetching = openFetching({ args, io, found: deployment.found, isSigned: true });
+  const renderer = lazyRenderer({
+    toolchain: installation.toolchain,
+    yaml: reader,
+    find: fetching.find,
+    now: io.now(),
+  });
   try {
-    return await carryOut(await planChange(deployment, renderer), targets, deployment);
+    return await carryOut(await planChange(deployment, renderer, fetching), targets, deployment);
   } finally {
     await renderer.close();
   }

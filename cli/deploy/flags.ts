@@ -5,6 +5,8 @@ import { APPLICATION } from '../../engine/evaluate/metadata.ts';
 import { type Args, excluding, type Flags, needing, withTopic } from '../args.ts';
 import { statedHeading } from '../check/change.ts';
 import { UsageError } from '../exit.ts';
+import { namedChart } from '../fetch/named.ts';
+import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FAIL_ON_FLAG } from '../flags/fail_on.ts';
 import { FILE_FLAG } from '../flags/file.ts';
 import { LAYOUT_FLAGS } from '../flags/layout.ts';
@@ -78,6 +80,7 @@ export const DEPLOY_FLAGS: Flags = {
   }),
   ...withTopic('charts, overlays and GitOps sources', {
     ...RENDER_FLAGS,
+    ...REGISTRY_FLAGS,
     release: { value: 'NAME', help: 'name of the Helm release (default: the application)' },
     namespace: {
       ...RENDER_FLAGS.namespace,
@@ -97,7 +100,8 @@ export function applicationOf(args: Args): string {
   const ofPath =
     path === undefined || path === '-' || second !== undefined
       ? undefined
-      : basename(resolve(path)).replace(/(?:-v?\d+\.\d+\.\d+.*)?\.tgz$|\.(?:ya?ml|json)$/, '');
+      : (namedChart(path, args)?.name ??
+        basename(resolve(path)).replace(/(?:-v?\d+\.\d+\.\d+.*)?\.tgz$|\.(?:ya?ml|json)$/, ''));
   const name = statedHeading(args).application ?? args.text('release') ?? ofPath;
   if (name !== undefined && APPLICATION.test(name)) return name;
   throw new UsageError(

@@ -21,7 +21,10 @@ import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { refusalOf } from '../../project/discover/rendering.ts';
 import { type ReadSet, readSet } from '../check/server/check.ts';
 import { UsageError } from '../exit.ts';
+import type { Fetching } from '../fetch/fetching.ts';
+import { namedChart } from '../fetch/named.ts';
 import { isExcludedBy } from '../flags/search.ts';
+import { hostOf } from '../io.ts';
 import { adopting } from './adopted.ts';
 import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
 import type { Deployment, Objects, Plan } from './deployment.ts';
@@ -30,17 +33,19 @@ import { leftBehind } from './objects.ts';
 import { askFor } from './request.ts';
 
 /** @param builtIn renders everything but a chart that the user's Helm will apply */
-export async function planChange(run: Deployment, builtIn: Renderer): Promise<Plan> {
+export async function planChange(run: Deployment, builtIn: Renderer, fetching: Fetching): Promise<Plan> {
   const { args, io, installation, reader, found, environment } = run;
   const [path = '-', second] = args.positionals;
   const isOneChart =
-    second === undefined && !args.has('from') && ['chart', 'archive'].includes(recognise(path));
+    second === undefined &&
+    !args.has('from') &&
+    (namedChart(path, args) !== undefined || ['chart', 'archive'].includes(recognise(path)));
   let helm: RenderedChart | undefined;
   async function chart(source: ChartSource): Promise<RenderedStream> {
     if (isDelegated(run) || args.list('delete').includes(source.path)) return builtIn.chart(source);
     if (!isOneChart)
       throw new UsageError(
-        `${JSON.stringify(source.path)} is a chart among other objects, and Helm must apply it`,
+        `${JSON.stringify(source.foreign?.name ?? source.path)} is a chart among other objects, and Helm must apply it`,
         'deploy the chart alone, or apply everything with --gitops or -- COMMAND',
       );
     for (const flag of ['kube-version', 'api-versions', 'root'].filter((one) => args.has(one)))
@@ -54,11 +59,13 @@ export async function planChange(run: Deployment, builtIn: Renderer): Promise<Pl
     );
   }
   const read = await readSet(args, io, {
-    ...{ installation, reader, project: found.project, environment: environment.name },
+    ...{ installation, reader, fetching, project: found.project, environment: environment.name },
     renderer: { ...builtIn, chart },
-    isExcluded: isExcludedBy(args, found),
+    isExcluded: isExcludedBy(args, found, io),
   });
   refuseUnbundled(read.placed);
+  for (const { part, reason, remedy } of read.inputs.unchecked ?? [])
+    hostOf(io).warn(`${part} is not checked: ${reason}`, remedy);
   const objects = objectsToApply(read, run);
   const stated = read.set.entries.flatMap(({ id, digest }) => (digest === undefined ? [id] : []));
   const writes = {

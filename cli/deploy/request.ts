@@ -7,6 +7,7 @@ import { commitIn } from '../../project/discover/commit.ts';
 import { statedHeading } from '../check/change.ts';
 import { type ReadSet, requestOf } from '../check/server/check.ts';
 import { mismatchFault } from '../check/server/response.ts';
+import { withUnchecked } from '../check/server/unchecked.ts';
 import { requestChange } from '../server/changes.ts';
 import { verifiedContent } from '../server/content.ts';
 import type { Change, Deployment, ProvedSet } from './deployment.ts';
@@ -63,7 +64,7 @@ export async function askFor(read: ReadSet, run: Deployment): Promise<Change> {
     ...{ application, revision, checkout: revision === undefined ? checkout : undefined },
     ...{ reason: args.text('reason'), ticket: args.text('ticket'), links: linksOf(io.env, checkout) },
   };
-  const view = await requestChange(server, environment.name, request, read.unsent);
+  const view = await requestChange(server, environment.name, ...withUnchecked(request, read));
   const files = changeFilesOf({
     listing: read.set.listing,
     documents: read.placed,

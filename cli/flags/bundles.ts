@@ -35,7 +35,7 @@ export const BUNDLE_FLAGS: Flags = {
   },
   lock: {
     value: 'FILE',
-    help: 'lock file with digests of oci:// references and the versions seen (default: countersign.lock beside the Project)',
+    help: 'lock file with the digests of remote charts, bases and policies, and the versions seen (default: countersign.lock beside the Project)',
   },
   trust: {
     value: 'FILE',

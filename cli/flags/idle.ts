@@ -3,6 +3,7 @@
 // on other flags are in `needs` of each flag.
 
 import type { Environment, Project } from '../../engine/config/project.ts';
+import { loadLock } from '../../project/bundles/lock.ts';
 import type { BundleSettings } from '../../project/bundles/settings.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
@@ -36,11 +37,15 @@ export async function refuseIdleFlags(
   const needsAttestations = found?.project.environments.some(
     ({ name, attestations }) => attestations !== undefined && (environment ?? name) === name,
   );
+  const isFetching = args.has('fetch') || args.has('repo') || args.positionals.some(isRemote);
   const more = {
     settings: () => bundleSettings(args, io, found),
-    usesRegistries: needsAttestations === true || args.has('fix') || polls,
+    usesRegistries: needsAttestations === true || args.has('fix') || isFetching || polls,
   };
-  const has = (flag: string): boolean => args.has(flag) && !(isReleased && flag === 'allow-bundle');
+  const has = (flag: string): boolean =>
+    args.has(flag) &&
+    !(isReleased && flag === 'allow-bundle') &&
+    !(flag === 'lock' && (isFetching || pinsRemotes(args)));
   await refuseIdleBundleFlags({ ...args, has }, references, more);
   // If an environment is chosen, the engine itself reports data that no policy reads, and more exactly.
   const isEvaluatedByPack = found === undefined || found.project.environments.length === 0;
@@ -50,6 +55,9 @@ export async function refuseIdleFlags(
       'name policies with --policy, or leave --data out',
     );
 }
+
+/** Whether the lock file of `--lock` has remote charts or bases, for which it counts without any policy bundle. */
+const pinsRemotes = (args: Args): boolean => loadLock(args.text('lock') ?? '').remotes !== undefined;
 
 /**
  * `check` uses the state folder only for records and for versions of policy bundles, which the Project may name too.

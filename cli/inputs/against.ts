@@ -7,9 +7,12 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { removeOld } from '../../base/files/temporary.ts';
 import type { Environment } from '../../engine/config/project.ts';
+import { withValuePaths } from '../../engine/config/values.ts';
 import { EngineError } from '../../engine/index.ts';
 import { isBelow } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { matchesOf } from '../../project/discover/scope.ts';
+import type { RenderedFor } from '../../project/discover/settings.ts';
 import { findProject, PROJECT_FILE } from '../../project/project.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
@@ -116,24 +119,37 @@ export function earlierArgs(args: Args, earlier: EarlierState): Args | undefined
 }
 
 /**
- * The environment with the Helm values files that the earlier Project gave it. Undefined if that Project lacked the environment. Without an
- * earlier Project, today's list of values files counts.
+ * The environment with the paths and the Helm values files that the earlier Project gave it. Undefined if that Project lacked the
+ * environment. Without an earlier Project, today's paths and values files count.
  */
 export function earlierEnvironment(
-  environment: Environment,
+  environment: RenderedFor,
   project: { readonly args: Args; readonly reader: YamlReader },
   earlier: EarlierState,
-): Environment | undefined {
-  const file = project.args.text('project') ?? PROJECT_FILE;
-  const then = isInside(file, earlier) ? earlierPath(file, earlier) : undefined;
-  if (then === undefined || !existsSync(then))
+): RenderedFor | undefined {
+  const moved = (paths: readonly string[]): readonly string[] =>
+    paths.filter((path) => isInside(path, earlier)).map((path) => earlierPath(path, earlier));
+  const { rest } = environment;
+  if (rest !== undefined)
     return {
       ...environment,
-      values: (environment.values ?? []).map((one) => earlierOrCurrentPath(one, earlier)),
+      rest: { paths: moved(rest.paths), read: moved(rest.read), delivered: moved(rest.delivered) },
     };
-  const before = environmentsIn(then, project.reader).find(({ name }) => name === environment.name);
-  const valuesOf = (one: string): string => (existsSync(one) ? one : currentPath(one, earlier));
-  return before && { ...environment, values: (before.values ?? []).map(valuesOf) };
+  const file = project.args.text('project') ?? PROJECT_FILE;
+  const then = isInside(file, earlier) ? earlierPath(file, earlier) : undefined;
+  const isStated = then !== undefined && existsSync(then);
+  const before = isStated
+    ? environmentsIn(then, project.reader).find(({ name }) => name === environment.name)
+    : environment;
+  if (before === undefined) return undefined;
+  const values = withValuePaths(before.values ?? [], (one) => {
+    if (!isStated) return earlierOrCurrentPath(one, earlier);
+    return existsSync(one) ? one : currentPath(one, earlier);
+  });
+  if (environment.paths === undefined) return { ...environment, values };
+  // What an environment gains by a new path is new in it.
+  const paths = (isStated ? before.paths : undefined) ?? moved(environment.paths);
+  return { ...environment, values, paths: paths.flatMap(matchesOf).map((path) => resolve(path)) };
 }
 
 /** The environments of an earlier Project. A Project that was not valid had none, and the change that corrects it must still get a decision. */

@@ -34,8 +34,9 @@ export function describeSearch(
   const { searched } = inputs;
   if (searched === undefined) return undefined;
   const evaluated = new Set(all.map(({ file }) => file));
+  const values = new Set(inputs.sources.flatMap(({ rendering }) => rendering?.values ?? []));
   const others = searched.others
-    .filter(({ name }) => !evaluated.has(name))
+    .filter(({ name }) => !evaluated.has(name) && !values.has(name))
     .map(({ name }): LeftOut => ({ path: name, reason: 'no objects' }));
   const leftOut = [...searched.leftOut, ...others];
   if (args.has('explain-files'))

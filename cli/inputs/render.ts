@@ -7,6 +7,7 @@ import { type Document, readDocuments } from '../../engine/manifest/index.ts';
 import type { Renderer } from '../../engine/render/index.ts';
 import { rootOf } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { withoutExcludedTemplates } from '../../project/discover/excluded_templates.ts';
 import {
   classifyPath,
   type FoundPath,
@@ -17,12 +18,14 @@ import {
   searchWorkingFolder,
 } from '../../project/discover/paths.ts';
 import { lazyRenderer } from '../../project/discover/renderer.ts';
-import { delivered } from '../../project/discover/rendering.ts';
+import { delivered, named } from '../../project/discover/rendering.ts';
 import type { ManifestReadOptions, RenderedFor } from '../../project/discover/settings.ts';
 import { type ReadSources, together } from '../../project/discover/sources.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { Args } from '../args.ts';
+import type { Fetching } from '../fetch/fetching.ts';
+import { namedChart, refuseIdleChartFlags } from '../fetch/named.ts';
 import type { Io } from '../io.ts';
 import { countSkipped, type SkippedCounts } from '../output/skipped.ts';
 import { withDeletes } from './deletes.ts';
@@ -38,6 +41,8 @@ export interface InputOptions {
   readonly mayLack: boolean;
   /** A renderer that several command lines share. Without it, each call opens its own. */
   readonly renderer?: Renderer;
+  /** Finds and downloads remotes. A shared renderer must have its `find`. */
+  readonly fetching: Fetching;
   /** Tells whether the user leaves out a path in a folder. Absent: everything is searched. */
   readonly isExcluded?: (path: string) => boolean;
   /** Whether rules may be for any file, and not only for Kubernetes objects. */
@@ -52,7 +57,8 @@ export interface InputOptions {
  * @throws {EngineError} RENDER_* | INPUT_*
  */
 export async function readInputs(args: Args, io: Io, options: InputOptions): Promise<ReadSources> {
-  const paths = pathsOf(args, io, options);
+  refuseIdleChartFlags(args);
+  const paths = await pathsOf(args, io, options);
   const deletes = [...new Set(args.list('delete'))].map((path) =>
     classifyPath(path, searchOptions(io, options)),
   );
@@ -61,30 +67,52 @@ export async function readInputs(args: Args, io: Io, options: InputOptions): Pro
     hasChart: [...paths, ...deletes].some(
       ({ kind, contained }) => kind === 'chart' || kind === 'archive' || (contained?.charts ?? []).length > 0,
     ),
+    hasHelmfile: [...paths, ...deletes].some(({ contained }) => contained?.helmfiles !== undefined),
     hasSource: from !== undefined,
     namesObjects: options.namesObjects === true,
   });
-  const { installation, reader, environment, mayLack } = options;
+  const { installation, reader, environment, mayLack, isExcluded = () => false } = options;
+  const { find, reading } = options.fetching;
   const renderer =
-    options.renderer ?? lazyRenderer({ toolchain: installation.toolchain, yaml: reader, now: io.now() });
+    options.renderer ??
+    lazyRenderer({ toolchain: installation.toolchain, yaml: reader, find, now: io.now() });
   const settings = renderSettings(args, environment);
-  const by: ManifestReadOptions = { reader, renderer, environment, settings, mayLack, stdin: io.stdin };
+  const by: ManifestReadOptions = {
+    reader,
+    renderer,
+    find,
+    environment,
+    settings,
+    mayLack,
+    stdin: io.stdin,
+    environ: io.env,
+  };
   try {
     const read: ReadSources[] = [];
-    for (const path of paths) read.push(await readPath(path, by));
-    if (from !== undefined) read.push(...(await renderFrom(from, args, by)));
-    return deletes.length === 0 ? together(read) : await withDeletes(together(read), deletes, by);
+    for (const path of paths) read.push(await reading(() => readPath(path, by)));
+    if (from !== undefined) read.push(...(await reading(() => renderFrom(from, args, by))));
+    const all = withoutExcludedTemplates(together(read), { isExcluded, isSigned: !mayLack });
+    return deletes.length === 0 ? all : await reading(() => withDeletes(all, deletes, by));
   } finally {
     if (options.renderer === undefined) await renderer.close();
   }
 }
 
 /** The paths of the command line, or the folder that is searched without any. */
-function pathsOf(args: Args, io: Io, options: InputOptions): readonly FoundPath[] {
+async function pathsOf(args: Args, io: Io, options: InputOptions): Promise<readonly FoundPath[]> {
   const [looking, { folder }] = [searchOptions(io, options), options];
   if (args.positionals.length === 0 && !args.has('from') && !args.has('delete') && folder !== undefined)
-    return [searchWorkingFolder(folder, looking)];
-  return [...new Set(args.positionals)].map((path) => classifyPath(path, looking));
+    return [searchWorkingFolder(folder, looking, options.environment)];
+  const paths: FoundPath[] = [];
+  for (const path of new Set(args.positionals)) {
+    const chart = namedChart(path, args);
+    paths.push(
+      chart
+        ? { path, kind: 'archive', fetched: await options.fetching.named(chart) }
+        : classifyPath(path, looking),
+    );
+  }
+  return paths;
 }
 
 const searchOptions = (
@@ -99,29 +127,53 @@ const searchOptions = (
 async function renderFrom(
   file: string,
   args: Args,
-  { renderer, reader, settings }: ManifestReadOptions,
+  { renderer, reader, settings, find, environ, environment }: ManifestReadOptions,
 ): Promise<ReadSources[]> {
-  const { undelivered, planGitOps } = await import('../../engine/render/index.ts');
+  const { isHereIn } = await import('../../project/discover/here.ts');
+  const { undelivered, planGitOps, renderPlan, withApplications } = await import(
+    '../../engine/render/index.ts'
+  );
   const root = rootOf(file, settings.root);
   const chart = args.text('chart');
   const given = args.list('values-from').map(readSource);
   const stream = readSource(file);
-  const plans = planGitOps(stream, {
+  const options = {
     root,
     ...(chart === undefined ? {} : { chart }),
     objects: given.length === 0 ? [] : readDocuments(given, reader),
     cluster: settings.cluster,
     yaml: reader,
+    ...(find && { find }),
+    isHere: isHereIn(root, { settings, ...(environ && { environ }) }),
+    isRootGiven: settings.root !== undefined,
+    generators: environment?.generators,
+  };
+  const plans = planGitOps(stream, options, await withApplications(stream, options, renderer));
+  // The Applications of a set often share a chart or a folder. Renderings then need names of their own, and files are read once.
+  const paths = Map.groupBy(
+    plans,
+    (plan) => plan.kind !== 'files' && (plan.source.foreign?.name ?? plan.source.path),
+  );
+  const shared = new Set([...paths.values()].filter(({ length }) => length > 1).flat());
+  const files = new Set<string>();
+  // A plan says how to render one Flux or Argo CD object of the file. `delivered` notes that object on the result.
+  const results = await Promise.allSettled(
+    plans.map(async (plan): Promise<ReadSources> => {
+      const unchecked = (plan.unchecked ?? []).map((one) => ({ ...one, part: plan.object }));
+      if (plan.kind === 'files')
+        return {
+          ...plain(plan.sources.filter(({ name }) => !files.has(name) && files.add(name))),
+          unchecked,
+        };
+      const stated = await renderPlan(plan, { renderer, yaml: reader, mayLack: false });
+      const whole = delivered(stated, [{ object: plan.object, stream }]);
+      return { ...rendered(named(whole, shared.has(plan) ? plan.object : '')), unchecked };
+    }),
+  );
+  const read = results.map((result) => {
+    if (result.status === 'rejected') throw result.reason;
+    return result.value;
   });
-  const read: ReadSources[] = [];
-  for (const plan of plans) {
-    // A plan says how to render one Flux or Argo CD object of the file. `delivered` notes that object on the result.
-    const by = [{ object: plan.object, stream }];
-    if (plan.kind === 'chart') read.push(rendered(delivered(await renderer.chart(plan.source), by)));
-    else if (plan.kind === 'kustomize')
-      read.push(rendered(delivered(await renderer.kustomize(plan.source), by)));
-    else read.push(plain(plan.sources));
-  }
   const warnings = [
     ...plans.flatMap((plan) => plan.warnings ?? []),
     ...undelivered(
@@ -153,7 +205,10 @@ export async function withRenderFindings(
 
 /** Counts the files in the searched folders that were not evaluated, and the named files that hold no objects. */
 export function skippedOf({ sources, searched }: ReadSources, documents: readonly Document[]): SkippedCounts {
-  const evaluated = new Set(documents.map(({ file }) => file));
+  const evaluated = new Set([
+    ...documents.map(({ file }) => file),
+    ...sources.flatMap(({ rendering }) => rendering?.values ?? []),
+  ]);
   const others = (searched?.others ?? []).filter(({ name }) => !evaluated.has(name));
   return countSkipped(
     [...(searched?.leftOut ?? []).map(({ path }) => path), ...others.map(({ name }) => name)],

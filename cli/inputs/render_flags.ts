@@ -13,6 +13,11 @@ import { UsageError } from '../exit.ts';
 
 /** `check` and `render` share these flags. */
 export const RENDER_FLAGS = {
+  fetch: {
+    help: 'download remote charts and bases that the cache lacks, and pin new ones in countersign.lock, unless this run signs',
+  },
+  repo: { value: 'URL', help: 'Helm repository of the chart whose name stands in place of PATH' },
+  version: { value: 'VERSION', help: 'version of a chart from --repo or oci://… (default: the newest)' },
   values: { value: 'FILE', multiple: true, help: 'YAML file of chart values, as in helm template --values' },
   set: { value: 'KEY=VALUE', multiple: true, help: 'one chart value, in the notation of Helm' },
   'set-string': { value: 'KEY=VALUE', multiple: true, help: 'like --set, but the value is always text' },
@@ -33,6 +38,11 @@ export const RENDER_FLAGS = {
     help: 'API versions that a chart sees in addition to those of Kubernetes',
   },
   'include-crds': { help: 'render the CRDs of a chart too' },
+  'helmfile-var': {
+    value: 'NAME=VALUE',
+    multiple: true,
+    help: 'a variable for env and requiredEnv in a helmfile, which see no others',
+  },
   from: {
     value: 'FILE',
     help: 'a Flux Kustomization or HelmRelease, or an Argo CD Application: render what its controller would apply',
@@ -56,9 +66,16 @@ const OF_CLUSTERS = ['kube-version', 'api-versions'] as const;
 /** Refuses flags that would have no effect, because the user expects one. */
 export function refuseIdleRenderFlags(
   args: Args,
-  given: { readonly hasChart: boolean; readonly hasSource: boolean; readonly namesObjects: boolean },
+  given: {
+    readonly hasChart: boolean;
+    readonly hasSource: boolean;
+    readonly namesObjects: boolean;
+    readonly hasHelmfile?: boolean;
+  },
 ): void {
-  const isRendered = given.hasChart || given.hasSource;
+  if (args.has('helmfile-var') && !given.hasHelmfile)
+    throw new UsageError('--helmfile-var applies only to helmfiles, and no path has one', 'leave it out');
+  const isRendered = given.hasChart || given.hasSource || given.hasHelmfile;
   const idle = [
     ...(given.hasChart ? [] : OF_CHARTS),
     ...(given.hasSource ? [] : OF_SOURCES),
@@ -83,9 +100,19 @@ export function renderSettings(args: Args, environment: RenderedFor | undefined)
     ...(release === undefined ? {} : { release }),
     ...(namespace === undefined ? {} : { namespace }),
     ...(args.has('include-crds') ? { includeCrds: true } : {}),
+    ...(args.has('helmfile-var')
+      ? { variables: Object.fromEntries(args.list('helmfile-var').map(variableOf)) }
+      : {}),
     values: valueSteps(args),
     cluster: clusterFromFlags(args, environment),
   };
+}
+
+function variableOf(text: string): readonly [name: string, value: string] {
+  const [, name, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
+  if (name === undefined)
+    throw new UsageError('--helmfile-var must be NAME=VALUE', 'write it like --helmfile-var TAG="$TAG"');
+  return [name, value];
 }
 
 /** The Kubernetes version and the API versions that a chart sees. */

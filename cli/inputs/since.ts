@@ -10,11 +10,14 @@ import type { Document } from '../../engine/manifest/index.ts';
 import type { Claims } from '../../engine/policy/input.ts';
 import { isBelow } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
+import { withSpareDefaults } from '../../project/discover/defaults.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
 import { objectsBesideDockerfiles, withTypedFiles } from '../../project/discover/typed_files.ts';
 import { pathFrom } from '../../project/files/relative.ts';
 import type { Installation } from '../../project/installation.ts';
+import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
+import { openFetching } from '../fetch/fetching.ts';
 import type { Io } from '../io.ts';
 import {
   currentPath,
@@ -28,7 +31,12 @@ import { readInputs } from './render.ts';
 
 /** The settings of the present check, with which the earlier state is read and evaluated too. */
 export interface AgainstOptions {
-  readonly setting: { readonly args: Args; readonly installation: Installation; readonly reader: YamlReader };
+  readonly setting: {
+    readonly args: Args;
+    readonly installation: Installation;
+    readonly reader: YamlReader;
+    readonly found: LoadedProject | undefined;
+  };
   readonly rules: EnvironmentRules;
   /** Tells whether the user leaves out a path in a folder. */
   readonly isExcluded: (path: string) => boolean;
@@ -76,7 +84,7 @@ export async function evaluateSince(
     // Findings are compared by today's paths. `earlierDocuments` has already mapped those of non-Kubernetes files, which have a `fileType`.
     const typed = new Set(documents.flatMap(({ file, fileType }) => (fileType === undefined ? [] : file)));
     const before = {
-      ...{ findings: decision.findings, documents },
+      ...{ findings: withSpareDefaults(decision, sources).findings, documents },
       sources,
       pathOf: (path: string) => pathFrom('.', typed.has(path) ? path : variantPathOf(path, earlier)),
     };
@@ -120,7 +128,7 @@ const variantPathOf = (path: string, earlier: EarlierState): string =>
 async function earlierInputs(
   environment: Environment | undefined,
   earlier: EarlierState,
-  { setting: { args, installation, reader }, isExcluded, io }: AgainstOptions,
+  { setting: { args, installation, reader, found }, isExcluded, io }: AgainstOptions,
 ): Promise<ReadSources | undefined> {
   const then = earlierArgs(args, earlier);
   const stated = environment && earlierEnvironment(environment, { args, reader }, earlier);
@@ -129,6 +137,12 @@ async function earlierInputs(
     installation,
     reader,
     environment: stated,
+    fetching: openFetching({
+      args,
+      io,
+      found,
+      earlier: (path) => join(earlier.folder, relative(earlier.base, resolve(path))),
+    }),
     mayLack: true,
     namesObjects: true as const,
     folder: earlierPath('.', earlier),

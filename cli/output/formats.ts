@@ -12,6 +12,7 @@ import { codeQualityReport, sastReport } from './gitlab.ts';
 import { jsonReport } from './json.ts';
 import { junitReport } from './junit.ts';
 import { markdownReport } from './markdown.ts';
+import { withoutRepeats } from './repeats.ts';
 import { fromTop } from './repository.ts';
 import { sarifReport } from './sarif.ts';
 import { skippedText } from './skipped.ts';
@@ -55,8 +56,9 @@ export function reportIn(
   env: Io['env'] = {},
 ): string {
   if (isJoint(format)) return jointReportIn(format, [reportDataOf(decision, context)], env);
-  if (format !== 'sarif' && format !== 'junit') return SINGLE[format](decision, context);
-  const moved = fromTop({ ...context, decision }, env);
+  if (format === 'json') return SINGLE[format](decision, context);
+  if (format === 'text') return SINGLE[format](withoutRepeats(decision), context);
+  const moved = fromTop({ ...context, decision: withoutRepeats(decision) }, env);
   return SINGLE[format](moved.decision, moved, env['GITHUB_ACTIONS'] === 'true');
 }
 
@@ -65,7 +67,11 @@ export const jointReportIn = (
   format: JointFormat,
   reports: readonly CheckReport[],
   env: Io['env'] = {},
-): string => JOINT[format](FROM_TOP.has(format) ? reports.map((report) => fromTop(report, env)) : reports);
+): string => {
+  const shown =
+    format === 'csv' ? reports : reports.map((one) => ({ ...one, decision: withoutRepeats(one.decision) }));
+  return JOINT[format](FROM_TOP.has(format) ? shown.map((report) => fromTop(report, env)) : shown);
+};
 
 export function reportDataOf(
   decision: CheckReport['decision'],

@@ -11,6 +11,7 @@ import {
   isBlocking,
   objectName,
   objectsIn,
+  partsText,
   plural,
   summaryOf,
   VERDICTS,
@@ -19,6 +20,7 @@ import {
 /** GitHub refuses comments of more than 65,536 characters. GitLab allows 1,000,000. A job may add some text of its own. */
 const MOST_CHARACTERS = 60_000;
 const MOST_RULES = 10;
+const MOST_OF_NAME = 200;
 const SIGNS = { allow: '✅', deny: '❌', error: '⚠️' } as const;
 
 /** A comment for a merge request: the verdict, a table of rules, and all findings to unfold. A job finds its comment by the first line. */
@@ -36,12 +38,15 @@ function sectionOf(report: CheckReport, room: number): string {
   const { decision } = report;
   const where = decision.environment === undefined ? '' : ` for ${markdownText(decision.environment)}`;
   const groups = byRule(decision.findings.filter(({ result }) => result !== 'skip'));
+  const parts = partsText(decision);
+  const sign = parts !== undefined && decision.verdict === 'allow' ? SIGNS.error : SIGNS[decision.verdict];
   const head = [
-    `### ${SIGNS[decision.verdict]} Countersign: ${VERDICTS[decision.verdict]}${where}`,
+    `### ${sign} Countersign: ${VERDICTS[decision.verdict]}${where}${parts === undefined ? '' : `: ${parts}`}`,
     '',
     `${summaryOf(decision)}${report.skipped === undefined ? '' : `; ${markdownText(report.skipped)}`}`,
     '',
     ...tableOf(groups, report),
+    ...uncheckedLines(decision),
     ...exemptLines(decision.findings),
   ].join('\n');
   const foot = `${footOf(decision)}${nextOf(report)}`;
@@ -66,6 +71,15 @@ function tableOf(groups: readonly Group[], { titles }: CheckReport): readonly st
     ...(more > 0 ? ['', `and ${plural(more, 'more rule')}`] : []),
     '',
   ];
+}
+
+function uncheckedLines({ parts }: CheckReport['decision']): readonly string[] {
+  const all = parts?.unchecked ?? [];
+  const names = all.slice(0, MOST_RULES).map(({ part }) => markdownCode(part.slice(0, MOST_OF_NAME)));
+  const more = all.length - names.length;
+  return all.length === 0
+    ? []
+    : [`Not checked: ${names.join(', ')}${more > 0 ? `, and ${more} more` : ''}`, ''];
 }
 
 function exemptLines(findings: readonly Finding[]): readonly string[] {

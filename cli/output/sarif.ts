@@ -9,7 +9,7 @@ import { findInstallation } from '../../project/installation.ts';
 import { readRulePage } from '../../project/policies/pages.ts';
 import { exemptionText } from '../../reports/html/report/exemptions.ts';
 import { rankOf } from '../../reports/html/report/groups.ts';
-import { isBlocking, plural } from '../../reports/html/report/words.ts';
+import { isBlocking, partsText, plural } from '../../reports/html/report/words.ts';
 import { settingOf } from '../../reports/location.ts';
 import type { ReportContext } from './context.ts';
 import { fingerprintOf } from './fingerprint.ts';
@@ -32,7 +32,7 @@ export function sarifReport(decision: Decision, context: ReportContext, isForGit
     ? forGithub(decision.findings)
     : { findings: decision.findings, notes: [] };
   const codes = [...new Set(findings.map((finding) => finding.rule))].sort();
-  const notifications = [skippedText(context.skipped) ?? [], notes]
+  const notifications = [partsText(decision) ?? [], skippedText(context.skipped) ?? [], notes]
     .flat()
     .map((text) => ({ level: 'note', message: { text } }));
   const run = {

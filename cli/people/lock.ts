@@ -15,6 +15,7 @@ import { readWhole } from '../../project/discover/reading.ts';
 import { findInstallation } from '../../project/installation.ts';
 import type { Args, Command, Flags } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
+import { openFetching } from '../fetch/fetching.ts';
 import { isExcludedBy } from '../flags/search.ts';
 import { requiredFlag } from '../flags/values.ts';
 import type { Io } from '../io.ts';
@@ -164,7 +165,8 @@ async function documentsOf(
   const { all, inputs } = await readWhole(args.positionals, {
     ...{ toolchain, environment, namespace, stdin: io.stdin },
     ...{ reader: openYamlReader(toolchain), now: io.now(), environ: io.env },
-    isExcluded: isExcludedBy(args, found),
+    isExcluded: isExcludedBy(args, found, io),
+    find: openFetching({ args, io, found, isSigned: true }).find,
   });
   if (all.length === 0) throw nothingIn(inputs);
   const scopes = { stated: found.project.customKinds };

@@ -25,6 +25,7 @@ import { findProject } from '../../project/project.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
 import { type Args, type Command, onlyArgument } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
+import { openFetching } from '../fetch/fetching.ts';
 import { OF_CLUSTER_FLAG, wantedCluster } from '../flags/project.ts';
 import { isExcludedBy } from '../flags/search.ts';
 import { formatOf } from '../flags/values.ts';
@@ -251,8 +252,9 @@ async function manifestCheck(
     ...{ toolchain, reader: openYamlReader(toolchain), now: wanted.at, environ: io.env },
     environment: environmentOfRecord(decided, found?.project.environments),
     namespace: args.text('namespace'),
-    isExcluded: isExcludedBy(args, found),
+    isExcluded: isExcludedBy(args, found, io),
     stdin: sharingInput(io).stdin,
+    find: openFetching({ args, io, found, isSigned: true }).find,
     mayLack: false, // a chart or overlay that cannot be rendered is an error, and is never left out
   };
   return withReading(readOptions, (tools) =>

@@ -94,6 +94,6 @@ const TOLERANCE_MS = 24 * 60 * 60 * 1000;
 function faultOf({ rule, accepted }: AcceptedFinding, time: Date): string | undefined {
   if (!isWaivable(rule)) return `findings of ${JSON.stringify(rule)} can never be accepted`;
   const day = Date.parse(accepted);
-  if (Number.isNaN(day)) return `${JSON.stringify(accepted)} is not a date`;
+  if (Number.isNaN(day)) return `${JSON.stringify(accepted)} is not a date: write it as YYYY-MM-DD`;
   return day > time.getTime() + TOLERANCE_MS ? `${accepted} is in the future` : undefined;
 }

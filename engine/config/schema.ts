@@ -80,6 +80,8 @@ function formatsOf(
   return found;
 }
 
+const DAY = '^[0-9]{4}-[0-9]{2}-[0-9]{2}$';
+
 function fault(error: ErrorObject): SchemaFault {
   const parameters: Record<string, unknown> = error.params;
   const unknown = parameters['additionalProperty'];
@@ -87,6 +89,8 @@ function fault(error: ErrorObject): SchemaFault {
     const key = escapeStep(unknown);
     return { pointer: `${error.instancePath}/${key}`, message: `unknown key ${JSON.stringify(unknown)}` };
   }
+  if (parameters['pattern'] === DAY)
+    return { pointer: error.instancePath, message: 'must be a date in the form YYYY-MM-DD' };
   const allowed =
     parameters['allowedValues'] ?? (error.keyword === 'const' ? [parameters['allowedValue']] : undefined);
   const detail = allowed === undefined ? '' : `: ${JSON.stringify(allowed)}`;

@@ -15,6 +15,7 @@ import type { ObjectSet } from '../record/set.ts';
 import type { RecordedBinding } from './binding.ts';
 import type { Decision, Operation, Phase } from './decide/decision.ts';
 import type { Enforcement } from './decide/enforcement.ts';
+import type { UncheckedPart } from './decide/parts.ts';
 
 /** One change that is to be evaluated, in the form that the command line and the webhook pass to the engine. */
 export interface Change {
@@ -24,6 +25,8 @@ export interface Change {
   readonly documents: readonly Document[];
   /** In a check: objects that are to be deleted. Absent if there are none. */
   readonly deletes?: readonly Document[];
+  /** In a check: what will be deployed with these objects, but could not be rendered. */
+  readonly unchecked?: readonly UncheckedPart[];
   /** In a check: the application and the revision of a set of version 2. */
   readonly heading?: SetHeading;
   /** The files that the documents were read from, used to find positions. Empty at admission. */

@@ -22,6 +22,7 @@ import { countRulesRun, internLists, passedOf } from './decide/builtin.ts';
 import { type Decision, decide } from './decide/decision.ts';
 import { exemptUntil } from './decide/exempt.ts';
 import type { Finding } from './decide/finding.ts';
+import { uncheckedFindings } from './decide/parts.ts';
 import { reviewDeletes } from './deletes.ts';
 import { type ReviewedObject, reviewObject } from './object.ts';
 import { oldOf, redactorFor } from './previous.ts';
@@ -191,13 +192,14 @@ function evaluationOf(rules: EnvironmentRules, change: Change, results: ReviewRe
   const { time, id, context, reviewed, codes, set, statements, unmapped } = results;
   const found = reviewed.flatMap(({ findings }) => findings);
   const redacted = rules.isMasked || found.length === 0 ? found : found.map(redactorFor(change));
+  // `settle` adds missing approvals, and applies waivers and break-glass.
+  const settled = statements.settle(redacted);
   const decision = decide({
     id,
     phase: change.phase,
     operations: operationsOf(change),
     enforced: true,
-    // `settle` adds missing approvals, and applies waivers and break-glass.
-    findings: statements.settle(redacted),
+    findings: change.unchecked === undefined ? settled : [...settled, ...uncheckedFindings(change.unchecked)],
     passed: passedOf(codes, reviewed),
     evaluated: {
       objects: reviewed.length,

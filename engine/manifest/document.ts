@@ -13,6 +13,8 @@ export interface JsonObject {
 
 /** One file, standard input, or a rendered stream: the YAML that Helm or Kustomize printed. */
 export interface Source {
+  /** Set for a rendering that lacks some of the objects that will be deployed. */
+  readonly isPartial?: true;
   /** The path as the user gave it, or `-`. */
   readonly name: string;
   readonly bytes: Uint8Array;
@@ -22,6 +24,8 @@ export interface Source {
   readonly origins?: readonly SourceOrigin[];
   /** The chart or overlay that a rendered stream was made from; absent for a file. */
   readonly rendering?: RenderedFrom;
+  /** Set for the bare defaults of a chart that was also rendered with real values. Their faults only warn. */
+  readonly isSpare?: true;
   /** The Argo CD Applications that apply this file without rendering it. */
   readonly deliveredBy?: readonly Deliverer[];
   /** The other paths of this file in the searched folder. A file with links is read only once. */

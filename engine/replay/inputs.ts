@@ -14,6 +14,7 @@ import { EngineError } from '../error.ts';
 import type { Change, Placement, Requester, ScaledObject, StoredInputs } from '../evaluate/change.ts';
 import type { Decision, Operation, Phase } from '../evaluate/decide/decision.ts';
 import type { Finding, Severity } from '../evaluate/decide/finding.ts';
+import { namedPart } from '../evaluate/decide/parts.ts';
 import { oldOf } from '../evaluate/previous.ts';
 import type { EnvironmentRules, EvaluatedEnvironment } from '../evaluate/rules.ts';
 import { isSopsSecret } from '../evaluate/sops.ts';
@@ -98,6 +99,8 @@ interface StoredInputsJson {
   readonly documents: readonly StoredDocument[];
   readonly deletes?: readonly StoredDocument[];
   readonly heading?: SetHeading;
+  /** The parts that were not checked. Their reasons are not stored, because they may quote values. */
+  readonly unchecked?: readonly string[];
   /** Marks that custom kinds were searched for images too. Without the mark, a replay reads the objects as earlier versions did. */
   readonly workloads?: 'all';
   /**
@@ -140,6 +143,7 @@ export function writeStoredInputs({ change, rules, decision, unmapped }: Evaluat
     documents: change.documents.map(documentToStore),
     ...(change.deletes === undefined ? {} : { deletes: change.deletes.map(documentToStore) }),
     ...(change.heading === undefined ? {} : { heading: change.heading }),
+    ...(change.unchecked?.length ? { unchecked: change.unchecked.map(({ part }) => part) } : {}),
     workloads: 'all',
     ...(phase === 'check' ? {} : { controllers: 'known' }),
     ...(placement === undefined ? {} : { placement }),
@@ -265,6 +269,7 @@ export function readStoredInputs(bytes: Uint8Array): ParsedInputs {
       sources: [],
       ...(value.deletes === undefined ? {} : { deletes: value.deletes.map(documentOf) }),
       ...(value.heading === undefined ? {} : { heading: value.heading }),
+      ...(value.unchecked === undefined ? {} : { unchecked: value.unchecked.map(namedPart) }),
       ...(placement === undefined ? {} : { placement }),
       ...(lineage === undefined ? {} : { lineage }),
       ...(value.scaled === undefined ? {} : { scaled: value.scaled }),

@@ -34,8 +34,20 @@ export interface DecodeState {
   readonly quantity: (text: string) => string | undefined;
 }
 
+/** A whole value that envsubst, a CI service or sed would replace: `${NAME}`, `$NAME`, `$(NAME)`, `#{NAME}#`, `__NAME__`, `{{ NAME }}`. */
+const VARIABLE = /^(?:\$\{.+\}\w*|\$[A-Z_][A-Z0-9_]*|\$\(.+\)|#\{.+\}#?|__\w+__|\{\{.+\}\})$/;
+
 /** Adds a fault for a value of the wrong type. Returns a placeholder, because the text of an object with faults is not used. */
 export function refuseType(state: DecodeState, expected: string, value: unknown): string {
+  if (typeof value === 'string' && VARIABLE.test(value)) {
+    state.faults.push({
+      is: 'type',
+      pointer: pointerOf(state.path),
+      message: `expected ${expected}, found a variable that is not replaced yet`,
+      hint: 'check the file after its variables are replaced, as in: envsubst < FILE | countersign check -',
+    });
+    return 'null';
+  }
   const message = `expected ${expected}, found ${kindOfValue(value)}`;
   const isUnquoted = expected === 'text' && (isNumber(value) || typeof value === 'boolean');
   const isQuoted = typeof value === 'string' && /^(?:a whole number|a number|true or false)/.test(expected);

@@ -1,17 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the paths that a command is given. A file is read as it is, a chart or overlay is rendered, and any other folder is searched.
 import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { Source } from '../../engine/index.ts';
+import { isHelmfile } from '../../engine/render/helmfile/recognise.ts';
 import type { RenderedStream } from '../../engine/render/index.ts';
 import { recognise, type SourceKind } from '../../engine/render/recognise.ts';
+import type { Fetched } from '../../engine/render/remote.ts';
 import { rootOf } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readManifests } from '../files/manifests.ts';
-import { attempt } from '../files/read.ts';
+import { attempt, readSource } from '../files/read.ts';
 import { readFolder } from './folder.ts';
 import { ignoredIn } from './ignored.ts';
+import { inPart } from './outcome.ts';
+import { pathsOfEnvironment, restOf } from './scope.ts';
 import { type FolderContents, searchFolder } from './search.ts';
-import { chartJob, type ManifestReadOptions, readLocal } from './settings.ts';
+import { chartJob, type ManifestReadOptions, type RenderedFor, readLocal } from './settings.ts';
 import { type ReadSources, together } from './sources.ts';
 
 export interface PathSearchOptions {
@@ -28,6 +33,8 @@ export interface PathSearchOptions {
 export interface FoundPath {
   readonly path: string;
   readonly kind: SourceKind;
+  /** The local copy of a remote chart. */
+  readonly fetched?: Fetched;
   /** What a folder of plain files contains. */
   readonly contained?: FolderContents;
 }
@@ -35,22 +42,34 @@ export interface FoundPath {
 /** Classifies a path that the user named. A named folder is searched completely. */
 export function classifyPath(path: string, { reader, isExcluded }: PathSearchOptions): FoundPath {
   const kind = recognise(path);
-  const isFolder =
-    kind === 'plain' &&
-    path !== '-' &&
-    attempt(path, () => statSync(path, { throwIfNoEntry: false })?.isDirectory()) === true;
+  const status =
+    kind === 'plain' && path !== '-'
+      ? attempt(path, () => statSync(path, { throwIfNoEntry: false }))
+      : undefined;
+  if (status?.isFile() && isHelmfile(path, () => readSource(path).bytes))
+    return {
+      path,
+      kind,
+      contained: { helmfiles: [path], charts: [], overlays: [], files: [], others: [], leftOut: [] },
+    };
+  const isFolder = status?.isDirectory() === true;
   return isFolder ? { path, kind, contained: searchFolder(path, { reader, isExcluded }) } : { path, kind };
 }
 
-/** Searches the working folder for a check without a path. Files that Git ignores, hidden folders and installed packages are left out. */
-export const searchWorkingFolder = (
+/**
+ * Searches the working folder for a check without a path. Files that Git ignores, hidden folders and installed packages are left out.
+ * @param environment if it names paths, only those are taken
+ * @throws {EngineError} INPUT_UNREADABLE
+ */
+export function searchWorkingFolder(
   folder: string,
   { environ, ...search }: PathSearchOptions,
-): FoundPath => ({
-  path: folder,
-  kind: 'plain',
-  contained: searchFolder(folder, { ...search, ignored: ignoredIn(folder, environ) }),
-});
+  environment?: RenderedFor,
+): FoundPath {
+  const only = environment && pathsOfEnvironment(environment, folder);
+  const all = searchFolder(folder, { ...search, ignored: ignoredIn(folder, environ), ...(only && { only }) });
+  return { path: folder, kind: 'plain', contained: environment?.rest ? restOf(all, environment.rest) : all };
+}
 
 /** Reads paths, and texts that are in memory. @throws {EngineError} RENDER_* | INPUT_* */
 export async function readAll(
@@ -66,15 +85,39 @@ export async function readAll(
 
 /** Reads and renders what is at a path. @throws {EngineError} RENDER_* | INPUT_* */
 export async function readPath(
-  { path, kind, contained }: FoundPath,
+  { path, kind, contained, fetched }: FoundPath,
   by: ManifestReadOptions,
 ): Promise<ReadSources> {
-  if (contained !== undefined) return readFolder(path, contained, by);
+  if (contained !== undefined)
+    return readFolder(contained.helmfiles?.includes(path) ? dirname(path) : path, contained, by);
   if (kind === 'plain') return plain(await readManifests([path], by.stdin));
   const root = rootOf(path, by.settings.root);
-  if (kind === 'kustomize') return rendered(await by.renderer.kustomize({ path, root }));
-  const job = chartJob(by.settings, by.environment);
-  return rendered(await by.renderer.chart({ path, root, job, readGiven: readLocal }));
+  if (kind === 'kustomize') return readOverlay(path, root, by);
+  const job = chartJob(by.settings, by.environment, path);
+  const place = fetched
+    ? { path: fetched.path, root: fetched.root, foreign: { name: fetched.name } }
+    : { path, root };
+  return rendered(await by.renderer.chart({ ...place, job, readGiven: readLocal }));
+}
+
+/** An overlay with entries that fail is checked like a folder with parts that fail: the errors stay, and the rest is evaluated. */
+async function readOverlay(
+  path: string,
+  root: string,
+  { renderer, settings, mayLack }: ManifestReadOptions,
+): Promise<ReadSources> {
+  const built = await renderer.kustomize({
+    path,
+    root,
+    cluster: settings.cluster,
+    ...(mayLack && { mayLack }),
+  });
+  if (built.unread === undefined) return rendered(built);
+  const origin = { charts: 0, overlays: 1, sources: 0, files: 0 };
+  const unread = built.unread.map((error) =>
+    inPart(error, path, error.location ?? { file: path, line: 1, column: 1 }),
+  );
+  return { ...rendered(built), searched: { origin, leftOut: [], others: [], unread } };
 }
 
 /** The result for files that need no rendering. `unstable` would list findings about objects that differ with each rendering. */

@@ -9,7 +9,7 @@ import { clusterOf, type ManifestReadOptions } from './settings.ts';
 
 /** The options for reading manifests. Only the environment and a namespace influence the rendering. */
 export interface ReadManifestsOptions
-  extends Pick<ManifestReadOptions, 'environment' | 'mayLack' | 'stdin'>,
+  extends Pick<ManifestReadOptions, 'environment' | 'mayLack' | 'stdin' | 'find'>,
     Pick<PathSearchOptions, 'environ' | 'isExcluded'> {
   readonly toolchain: string;
   readonly reader: YamlReader;
@@ -26,7 +26,12 @@ export async function withReading<T>(
   { toolchain, reader, now, namespace, environ, isExcluded, ...options }: ReadManifestsOptions,
   use: (tools: { readonly looking: PathSearchOptions; readonly reading: ManifestReadOptions }) => Promise<T>,
 ): Promise<T> {
-  const renderer = lazyRenderer({ toolchain, yaml: reader, now });
+  const renderer = lazyRenderer({
+    toolchain,
+    yaml: reader,
+    now,
+    ...(options.find && { find: options.find }),
+  });
   const settings = {
     values: [],
     cluster: clusterOf(options.environment),
@@ -34,7 +39,7 @@ export async function withReading<T>(
   };
   try {
     const looking = { reader, environ, isExcluded };
-    return await use({ looking, reading: { ...options, reader, renderer, settings } });
+    return await use({ looking, reading: { ...options, reader, renderer, settings, environ } });
   } finally {
     await renderer.close();
   }

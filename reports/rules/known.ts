@@ -47,6 +47,7 @@ export const OWN_RULES: readonly string[] = [
   'manifest.implied-type',
   'manifest.kind',
   'manifest.encrypted',
+  'manifest.unchecked',
   'manifest.unread',
   'policy.inventory-missing',
   'record.revoked',

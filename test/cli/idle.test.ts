@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import type { Command } from '../../cli/args.ts';
 import { COMMANDS } from '../../cli/commands.ts';
+import { REGISTRY_FLAGS } from '../../cli/flags/bundles.ts';
 import { SERVER_FLAGS } from '../../cli/server/flags.ts';
 import { countersign } from './world.ts';
 
@@ -346,12 +347,13 @@ const ALWAYS: Readonly<Record<string, string>> = {
   status: 'env at format server state project ledger',
   rollout: 'days env team-label without format all fail-on state project ledger',
   completion: '',
+  fetch: 'update env project exclude repo version root lock plain-http allow-private token-service',
   init: 'ci accept-existing accept-new env',
   explain: 'policy env project key state ledger plain-http allow-private token-service',
 };
 /** What a chart, an overlay or a source is rendered with: `refuseIdle` of cli/inputs says what becomes of them where there is none. */
 const OF_RENDERING =
-  'values set set-string set-file release namespace kube-version api-versions include-crds from values-from chart root'.split(
+  'fetch repo version values set set-string set-file release namespace kube-version api-versions include-crds helmfile-var from values-from chart root'.split(
     ' ',
   );
 /** The flags for the Project's server. `refuseServerFlags` refuses them in a run that does not ask it. */
@@ -378,6 +380,7 @@ describe('every flag', () => {
       ([...ASKING, ...SIGNING, ...READING, 'deploy'].includes(command) && OF_SERVER.includes(name)) ||
       (SIGNING.includes(command) && name === 'yes') ||
       (['check', 'render', 'approve', 'reject', 'deploy'].includes(command) && OF_RENDERING.includes(name)) ||
+      (['render', 'deploy'].includes(command) && Object.hasOwn(REGISTRY_FLAGS, name)) ||
       (ALWAYS[command] ?? '').split(' ').includes(name) ||
       CASES.some(([ofCommand, ofFlag]) => ofCommand === command && ofFlag === name) ||
       (LOADING.some(([ofCommand]) => ofCommand === command) &&

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseCommand } from '../../cli/args.ts';
 import { joinSources, render } from '../../cli/check/render.ts';
+import { openFetching } from '../../cli/fetch/fetching.ts';
 import { readInputs } from '../../cli/inputs/render.ts';
 import { openRenderer } from '../../engine/render/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
@@ -32,6 +33,7 @@ describe('rendered streams', () => {
       const { sources } = await readInputs(args, worldOf(), {
         installation,
         reader,
+        fetching: openFetching({ args, io: worldOf(), found: undefined }),
         environment: undefined,
         mayLack: true,
         renderer,

@@ -26,9 +26,10 @@ import { portablePath } from '../../../project/files/relative.ts';
 import { isBundle, isListing, reserve } from '../../../project/files/reserve.ts';
 import { findInstallation, type Installation } from '../../../project/installation.ts';
 import { trustOf } from '../../../project/people/standing.ts';
-import { findProject } from '../../../project/project.ts';
+import { findProject, type LoadedProject } from '../../../project/project.ts';
 import type { Args } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
+import { type Fetching, openFetching } from '../../fetch/fetching.ts';
 import { severityIn } from '../../flags/fail_on.ts';
 import { layoutOf, nextSteps } from '../../flags/layout.ts';
 import { isExcludedBy } from '../../flags/search.ts';
@@ -46,6 +47,7 @@ import { serverExplanation } from '../explanation.ts';
 import { chosenServer } from './choice.ts';
 import { postCheck } from './request.ts';
 import { type VerifiedCheckResponse, verifyCheckResponse } from './response.ts';
+import { withOwnParts, withUnchecked } from './unchecked.ts';
 
 interface ServerCheckOptions {
   /** The application and revision from the flags, which the server writes into the record. */
@@ -66,32 +68,41 @@ interface ServerCheckOptions {
 export async function checkOnServer(args: Args, io: Io, options: ServerCheckOptions): Promise<ExitCode> {
   const installation = findInstallation();
   const reader = openYamlReader(installation.toolchain);
-  const renderer = lazyRenderer({ toolchain: installation.toolchain, yaml: reader, now: io.now() });
+  const found = findProject(args.text('project'), reader);
+  const fetching = openFetching({ args, io, found, isSigned: true });
+  const renderer = lazyRenderer({
+    toolchain: installation.toolchain,
+    yaml: reader,
+    find: fetching.find,
+    now: io.now(),
+  });
   try {
-    return await checkWith(args, io, { ...options, installation, reader, renderer });
+    return await checkWith(args, io, { ...options, installation, reader, renderer, fetching, found });
   } finally {
     await renderer.close();
   }
 }
 
-type Tools = Pick<SetReadOptions, 'installation' | 'reader' | 'renderer'>;
+type Tools = Pick<SetReadOptions, 'installation' | 'reader' | 'renderer' | 'fetching'> & {
+  readonly found: LoadedProject | undefined;
+};
 
 /** Reads the set, sends it, and verifies the response against that set. Then writes record, change bundle and reports. */
 async function checkWith(
   args: Args,
   io: Io,
-  { targets, failOn, exitOf, stated, bundle, installation, reader, renderer }: ServerCheckOptions & Tools,
+  { targets, failOn, exitOf, stated, bundle, found, ...tools }: ServerCheckOptions & Tools,
 ): Promise<ExitCode> {
-  const found = findProject(args.text('project'), reader);
+  const { installation } = tools;
   const { environment, open } = chosenServer(args, found, io);
   const trust = trustFor(args, found?.project, environment);
   const readOptions = {
-    ...{ installation, reader, renderer, environment },
+    ...{ ...tools, environment },
     project: found?.project,
-    isExcluded: isExcludedBy(args, found),
+    isExcluded: isExcludedBy(args, found, io),
   };
   const read = await readSet(args, io, readOptions);
-  const { inputs, documents, set, skipped, unsent } = read;
+  const { inputs, documents, set, skipped } = read;
   if (bundle !== undefined) refuseUnbundled(read.placed); // refuses files whose secret values a change bundle would reveal
   const request = { ...requestOf(args, read), ...stated };
   const token = tokenOf(args, io);
@@ -101,7 +112,7 @@ async function checkWith(
     const server = await open();
     const since = io.now();
     const bytes = await withProgress(io, 'asking the server', () =>
-      postCheck(server, environment, request, unsent).finally(server.close),
+      postCheck(server, environment, ...withUnchecked(request, read)).finally(server.close),
     );
     return verifyCheckResponse(bytes, {
       host: server.host,
@@ -130,9 +141,12 @@ async function checkWith(
     ...{ skipped, layout, explanation, sources: inputs.sources, paths: args.positionals },
     ...(record === undefined ? {} : { record }),
   };
-  const decision = await withPlaces(response.decision, { sources: inputs.sources, documents });
+  const decision = await withPlaces(withOwnParts(response.decision, read), {
+    sources: inputs.sources,
+    documents,
+  });
   writeReports(decision, targets, io, report);
-  const exit = exitOf(response.decision, failOn);
+  const exit = exitOf(decision, failOn);
   if (exit === 1 && response.decision.verdict === 'allow')
     io.err('note: allowed with warnings; exit code 1, as --fail-on warn says\n');
   return exit;
@@ -150,6 +164,7 @@ interface SetReadOptions {
   readonly installation: Installation;
   readonly reader: YamlReader;
   readonly renderer: Renderer;
+  readonly fetching: Fetching;
   /** The Project of the job. It only renders the charts and decides nothing. */
   readonly project: Project | undefined;
   readonly environment: string;
@@ -176,11 +191,11 @@ export interface ReadSet {
 export async function readSet(
   args: Args,
   io: Io,
-  { installation, reader, renderer, project, environment, isExcluded }: SetReadOptions,
+  { installation, reader, renderer, fetching, project, environment, isExcluded }: SetReadOptions,
 ): Promise<ReadSet> {
   const own = project?.environments.find(({ name }) => name === environment);
   const inputOptions = {
-    ...{ installation, reader, renderer, isExcluded },
+    ...{ installation, reader, renderer, fetching, isExcluded },
     environment: own,
     // A server signs whatever it decides, so a chart that cannot be rendered is an error and is not left out.
     mayLack: false,

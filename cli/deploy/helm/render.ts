@@ -23,7 +23,7 @@ export interface HelmChart {
 
 /** Rejects with {EngineError} RENDER_FAILED */
 export async function openChart(
-  { path, job }: ChartSource,
+  { path, job, foreign }: ChartSource,
   release: Release,
   { writePrivate }: Deployment,
 ): Promise<HelmChart> {
@@ -48,7 +48,7 @@ export async function openChart(
     };
   };
   const definitions = await definitionsOf(chart, release, after(0));
-  const sourceOf = (stream: string): Source => streamSource(path, definitions + stream);
+  const sourceOf = (stream: string): Source => streamSource(foreign?.name ?? path, definitions + stream);
   return {
     upgrade,
     sourceOf,
@@ -78,12 +78,15 @@ async function definitionsOf(
     .join('');
 }
 
+const fileIn = (path: string, steps: readonly string[]): string =>
+  path.includes('://') ? [path, ...steps].join('/') : posix.join(path, ...steps);
+
 /** A stream as a source. Helm's comments say which template each object comes from, below the name of the chart. */
 export function streamSource(path: string, stream: string): Source {
   const origins = stream
     .split('\n')
     .flatMap((text, line) =>
-      text.startsWith(SOURCE) ? [{ line, file: posix.join(path, ...text.split('/').slice(1)) }] : [],
+      text.startsWith(SOURCE) ? [{ line, file: fileIn(path, text.split('/').slice(1)) }] : [],
     );
   return { name: path, bytes: Buffer.from(stream), origins };
 }

@@ -4,6 +4,7 @@
 import { oneLine } from '../../../base/escape/log.ts';
 import { plural } from '../../../base/text.ts';
 import type { Decision, Finding } from '../../../engine/index.ts';
+import { partsText } from '../../../reports/html/report/words.ts';
 import type { ReportContext } from '../context.ts';
 import { type SkippedCounts, skippedText } from '../skipped.ts';
 import { GREEN, type Paint, RED } from './paint.ts';
@@ -32,6 +33,7 @@ function summary(decision: Decision, paint: Paint, files: SkippedCounts | undefi
   const skipped = count('skip') - waived - exempt;
   const unenforced = decision.findings.filter(({ wouldDeny }) => wouldDeny === true).length;
   const parts = [
+    ...[partsText(decision) ?? []].flat(),
     plural(count('fail'), 'failure'),
     plural(count('warn'), 'warning'),
     ...(count('error') > 0 ? [plural(count('error'), 'error')] : []),

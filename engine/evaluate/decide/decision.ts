@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The Decision: the verdict about a change, with its findings. Every verdict of Countersign is computed here.
 import { compareFindings, type Finding } from './finding.ts';
+import type { Parts } from './parts.ts';
 
 export type Verdict = 'allow' | 'deny' | 'error';
 export type Phase = 'check' | 'admission' | 'audit';
@@ -35,6 +36,8 @@ export interface Decision {
   /** For each rule, how many objects passed it. */
   readonly passed: Readonly<Record<string, number>>;
   readonly evaluated: { readonly objects: number; readonly rules: number };
+  /** In a check that rendered a folder or left something out: how many of its parts were checked. */
+  readonly parts?: Parts;
   readonly policies: readonly PolicyReference[];
   readonly environment?: string;
   readonly inputDigest: string;

@@ -49,9 +49,10 @@ const atOffset = (fault: YamlFault, region: Region, offset: number | undefined):
   offset === undefined ? fault : { ...fault, ...region.place(offset) };
 
 function refineKey(fault: YamlFault, region: Region): YamlFault {
-  const match = first(region.tree(), (node) =>
-    node.kind === 'map' ? duplicateIn(node.entries()) : undefined,
-  );
+  const search = (keep: (entries: readonly TreeEntry[]) => readonly TreeEntry[]) =>
+    first(region.tree(), (node) => (node.kind === 'map' ? duplicateIn(keep(node.entries())) : undefined));
+  // Below the top, a key may be written twice with the same value, so another key is the likelier fault.
+  const match = duplicateIn(region.tree()?.entries() ?? []) ?? search(withoutCopies) ?? search((all) => all);
   if (match === undefined) return fault;
   const { key, offset, by } = match;
   const place = region.place(offset);
@@ -93,6 +94,14 @@ interface Duplicate {
   readonly offset: number;
   readonly by: 'key' | 'merge' | 'merges';
 }
+
+const withoutCopies = (entries: readonly TreeEntry[]): readonly TreeEntry[] => {
+  const firsts = new Map(entries.toReversed().map((entry) => [entry.key, entry]));
+  return entries.filter((entry) => {
+    const before = firsts.get(entry.key);
+    return before === entry || entry.value?.kind !== 'scalar' || before?.value?.value !== entry.value.value;
+  });
+};
 
 function duplicateIn(entries: readonly TreeEntry[]): Duplicate | undefined {
   const own = new Set<string>();

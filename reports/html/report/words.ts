@@ -28,8 +28,15 @@ export const isBlocking = ({ result }: Pick<Finding, 'result'>): boolean =>
 export const objectsIn = (findings: readonly Finding[]): number =>
   new Set(findings.map(({ object, location }) => `${objectId(object)}\n${location?.file}`)).size;
 
+/** `41 of 44 parts checked`; undefined if all were. */
+export const partsText = ({ parts }: Pick<ReportedDecision, 'parts'>): string | undefined =>
+  parts === undefined || parts.checked === parts.total
+    ? undefined
+    : `${parts.checked.toLocaleString('en-US')} of ${plural(parts.total, 'part')} checked`;
+
 /** Summarises a decision in one line: `27 failures in 7 of 14 objects, 2 warnings`. */
-export function summaryOf({ verdict, findings, evaluated }: ReportedDecision): string {
+export function summaryOf(decision: ReportedDecision): string {
+  const { verdict, findings, evaluated } = decision;
   const { objects, rules } = evaluated;
   const of = (result: Finding['result']): readonly Finding[] =>
     findings.filter((finding) => finding.result === result);
@@ -37,6 +44,7 @@ export function summaryOf({ verdict, findings, evaluated }: ReportedDecision): s
   const waived = findings.filter(({ result, waiver }) => result === 'skip' && waiver !== undefined).length;
   const exempt = findings.filter(({ exemption }) => exemption !== undefined).length;
   const parts = [
+    ...[partsText(decision) ?? []].flat(),
     ...(errors.length === 0 ? [] : [plural(errors.length, 'error')]),
     ...(failures.length === 0
       ? []

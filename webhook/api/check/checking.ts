@@ -10,6 +10,7 @@ import { restsOnDecision } from '../../../engine/delivery/bundle/behind.ts';
 import { type HeldSet, removalsOf } from '../../../engine/delivery/timeline/removals.ts';
 import { recordFor } from '../../../engine/evaluate/conclude.ts';
 import { isWeaker } from '../../../engine/evaluate/decide/fail_on.ts';
+import { namedPart } from '../../../engine/evaluate/decide/parts.ts';
 import { nameOnly } from '../../../engine/evaluate/deletes.ts';
 import { type EnvironmentRules, openEvaluator } from '../../../engine/evaluate/index.ts';
 import { withChangeMetadata } from '../../../engine/evaluate/metadata.ts';
@@ -27,7 +28,7 @@ import { isDefinition, KUBERNETES_MINOR, openSchema, readCustomKinds } from '../
 import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { type UnsignedChange, unsignedChange } from '../../../project/changes/unsigned.ts';
 import { WebhookError } from '../../error.ts';
-import { type CheckRequest, parseCheckRequest } from './request.ts';
+import { type CheckRequest, parseCheckRequest, withUnsentParts } from './request.ts';
 import { type FirstCheck, type RequestedSet, requestedSetOf } from './requested.ts';
 
 /** The requester and the authors of a change. */
@@ -71,7 +72,7 @@ export interface CheckFacts {
   readonly oidc: readonly JsonObject[];
   /** The person or login that the token names. */
   readonly requester?: RequesterAndAuthors['requester'];
-  /** The types of the files that the caller found but did not send, such as Dockerfiles. They can only cause a refusal. */
+  /** The types of the files that the caller found but did not send, such as Dockerfiles, and the parts that it could not render. */
   readonly unsent?: readonly string[];
   /** Set if the caller takes a set of version 2 in place of the one whose digest it has stated (`set=2` in the URL). */
   readonly acceptsVersion2?: true;
@@ -130,7 +131,7 @@ export async function checkSet(
   facts: CheckFacts,
 ): Promise<CheckResult> {
   const { environment, engine } = options;
-  const request = parseCheckRequest(body);
+  const request = withUnsentParts(parseCheckRequest(body), facts.unsent ?? []);
   const rules = withRequestedFailOn(options.rules, request);
   refuseUnsent(rules, facts);
   refuseVersion1(environment, facts);
@@ -147,6 +148,7 @@ export async function checkSet(
     operation: 'CREATE',
     documents,
     ...(deletes && { deletes }),
+    ...(request.unchecked && { unchecked: request.unchecked.map(namedPart) }),
     // The stored objects have lost the lines of their files.
     sources: facts.requested?.removals === undefined ? request.files : [],
     ...(facts.oidc.length === 0 ? {} : { oidc: facts.oidc }),

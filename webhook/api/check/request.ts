@@ -4,6 +4,7 @@
 import { type Fields, isRecord } from '../../../base/json/fields.ts';
 import { parseStrict } from '../../../base/json/strict.ts';
 import { SEVERITIES } from '../../../engine/evaluate/decide/finding.ts';
+import { UNSENT_PART } from '../../../engine/evaluate/decide/parts.ts';
 import { APPLICATION, type ChangeMetadata, COMMIT, REVISION } from '../../../engine/evaluate/metadata.ts';
 import type { Severity, Source } from '../../../engine/index.ts';
 import type { ObjectId } from '../../../engine/manifest/index.ts';
@@ -16,6 +17,8 @@ export interface CheckRequest extends ChangeMetadata {
   readonly files: readonly Source[];
   /** The objects that are to be deleted. With them, there may be no files. */
   readonly deletes?: readonly ObjectId[];
+  /** The names of the parts that the caller could not render, which the record then names. */
+  readonly unchecked?: readonly string[];
   /** SHA-256 (hex) of the caller's listing of the objects. The server signs nothing if it reads a different set. */
   readonly setDigest: string;
   /** The namespace for namespaced objects that name none. */
@@ -35,6 +38,7 @@ const FIELDS: ReadonlySet<string> = new Set([
   'kind',
   'files',
   'deletes',
+  'unchecked',
   'setDigest',
   'namespace',
   'requester',
@@ -79,10 +83,21 @@ export function parseCheckRequest(body: Uint8Array): CheckRequest {
     setDigest,
     ...(namespace === undefined ? {} : { namespace }),
     ...(requester === undefined ? {} : { requester }),
-    authors: authorsOf(request['authors'] ?? []),
+    authors: namesOf(request, 'authors', MAX_AUTHORS),
+    ...(request['unchecked'] !== undefined && { unchecked: namesOf(request, 'unchecked', MAX_FILES) }),
     ...(failOn === undefined ? {} : { failOn }),
     ...changeDetailsOf(request),
   };
+}
+
+/** Adds the parts that the caller names in the parameter `unsent`. @throws {WebhookError} REQUEST_SHAPE */
+export function withUnsentParts(request: CheckRequest, unsent: readonly string[]): CheckRequest {
+  const names = unsent
+    .filter((one) => one.startsWith(UNSENT_PART))
+    .map((one) => one.slice(UNSENT_PART.length));
+  if (names.length === 0) return request;
+  const unchecked = [...(request.unchecked ?? []), ...names];
+  return { ...request, unchecked: namesOf({ unchecked }, 'unchecked', MAX_FILES) };
 }
 
 /** Reads the application, revision and commit (`checkout`) that the job states, and whether it wants a change bundle. */
@@ -131,12 +146,13 @@ function optional(request: Fields, name: string, form: RegExp): string | undefin
   throw malformed(`${JSON.stringify(name)} is not valid`);
 }
 
-function authorsOf(value: unknown): readonly string[] {
-  if (!Array.isArray(value) || value.length > MAX_AUTHORS)
-    throw malformed(`"authors" must be a list of at most ${MAX_AUTHORS} names`);
+function namesOf(request: Fields, field: string, most: number): readonly string[] {
+  const value = request[field] ?? [];
+  if (!Array.isArray(value) || value.length > most)
+    throw malformed(`"${field}" must be a list of at most ${most} names`);
   return value.map((one: unknown) => {
     if (typeof one === 'string' && NAME.test(one)) return one;
-    throw malformed('"authors" must contain only names');
+    throw malformed(`"${field}" must contain only names`);
   });
 }
 

@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 
+	"go.yaml.in/yaml/v2"
 	tree "go.yaml.in/yaml/v3"
 )
 
@@ -14,7 +15,8 @@ import (
 //	name: worker    # base has a name too
 //
 // YAML allows that, and kubectl reads it as it is meant. It also allows it between the mappings of one merge (<<: [*a, *b]), where the
-// first one wins. Three things are no overrides: the same key twice, a merge after the key that it changes, and a second merge that
+// first one wins. A key that is written twice with the same scalar loses nothing either, unless it is at the top, where it shows a missing
+// line of ---. Three things are no overrides: the same key with two values, a merge after the key that it changes, and a second merge that
 // changes what the first one brought.
 //
 // The strict reader tells only the line of each value, so the text is parsed once more, into a tree. A complaint about a line
@@ -25,7 +27,7 @@ func onlyOverrides(text []byte, complaints []string) bool {
 		return false
 	}
 	found := overrides{}
-	if !found.in(&root) {
+	if !found.in(&root, false) {
 		return false
 	}
 	for _, complaint := range complaints {
@@ -41,26 +43,26 @@ func onlyOverrides(text []byte, complaints []string) bool {
 type overrides map[int]bool
 
 // in gathers the overrides below a node; false when a key is set twice in any other way.
-func (o overrides) in(node *tree.Node) bool {
-	if node.Kind == tree.MappingNode && !o.inMapping(node) {
+func (o overrides) in(node *tree.Node, isTop bool) bool {
+	if node.Kind == tree.MappingNode && !o.inMapping(node, isTop) {
 		return false
 	}
 	for _, child := range node.Content {
-		if !o.in(child) {
+		if !o.in(child, node.Kind == tree.DocumentNode) {
 			return false
 		}
 	}
 	return true
 }
 
-func (o overrides) inMapping(node *tree.Node) bool {
-	own, merged := map[string]bool{}, map[string]bool{}
+func (o overrides) inMapping(node *tree.Node, isTop bool) bool {
+	own, merged := map[string]*tree.Node{}, map[string]bool{}
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		key, value := node.Content[i], node.Content[i+1]
 		if isMerge(key) {
 			brought := o.mergedBy(value)
 			for name := range brought {
-				if own[name] || merged[name] {
+				if own[name] != nil || merged[name] {
 					return false
 				}
 			}
@@ -70,15 +72,28 @@ func (o overrides) inMapping(node *tree.Node) bool {
 			continue
 		}
 		name := nameOf(key)
-		if own[name] {
+		before := own[name]
+		if before != nil && (isTop || !isSameScalar(before, value)) {
 			return false
 		}
-		own[name] = true
-		if merged[name] {
+		own[name] = value
+		if merged[name] || before != nil {
 			o[value.Line] = true
 		}
 	}
 	return true
+}
+
+// isSameScalar says whether kubectl reads two nodes as one value. Quotes matter only around what is no text without them.
+func isSameScalar(a, b *tree.Node) bool {
+	if a.Kind != tree.ScalarNode || b.Kind != tree.ScalarNode || a.Value != b.Value || (a.Style|b.Style)&tree.TaggedStyle != 0 {
+		return false
+	}
+	if (a.Style == 0) == (b.Style == 0) {
+		return true
+	}
+	var plain any
+	return yaml.Unmarshal([]byte(a.Value), &plain) == nil && plain == a.Value
 }
 
 // mergedBy has the keys that a merge brings. Of a list of mappings the first one that has a key wins, and the reader begins with the last.

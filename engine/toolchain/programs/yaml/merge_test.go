@@ -21,6 +21,8 @@ func TestReadsWhatOverridesAMergeAsKubectl(t *testing.T) {
 		"a key whose value is an alias":   "c:\n  <<: *a\n  x: *b\n",
 		"a key whose value is below":      "c:\n  <<: *a\n  x:\n    - 3\n",
 		"a key whose value is nothing":    "c:\n  <<: *a\n  x:\n  w: 1\n",
+		"a key twice with one value":      "c:\n  x: 3\n  x: 3\n",
+		"a key twice with one text":       "c:\n  x: web\n  x: \"web\"\n",
 		"a key in quotes":                 "c:\n  <<: *a\n  \"x\": 3\n",
 		"lines that end as on Windows":    "c:\r\n  <<: *a\r\n  x: 3\r\n",
 		"a merge in a merge":              "c:\n  <<:\n    <<: *a\n    x: 3\n  x: 4\n",
@@ -37,7 +39,10 @@ func TestReadsWhatOverridesAMergeAsKubectl(t *testing.T) {
 func TestRefusesWhatIsNoOverride(t *testing.T) {
 	for name, text := range map[string]string{
 		"a merge after the key":             "c:\n  x: 3\n  <<: *a\n",
-		"a key twice":                       "c:\n  x: 3\n  x: 3\n",
+		"a key twice":                       "c:\n  x: 3\n  x: 4\n",
+		"a key twice, as number and text":   "c:\n  x: 3\n  x: \"3\"\n",
+		"a key twice, as boolean and text":  "c:\n  x: yes\n  x: 'yes'\n",
+		"a key twice at the top":            "c: 3\nc: 3\n",
 		"a key twice after a merge":         "c:\n  <<: *a\n  x: 3\n  x: 4\n",
 		"a key twice beside an override":    "c: {<<: *a, x: 3}\nd: {w: 1, w: 2}\n",
 		"a key twice on one line with one":  "c: {<<: *a, x: 3, w: 1, w: 2}\n",

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+// `fetch`, `--fetch` and remote charts on the command line, and what a check says about the parts that it could not see.
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { generateKeyPair } from '../../attest/sign/index.ts';
+import { FORMAT_NAMES } from '../../cli/output/formats.ts';
+import { startRegistry } from '../attest/oci/registry.ts';
+import { pushChart, startCharts } from '../remote/servers.ts';
+import { countersign } from './world.ts';
+
+const [root, start] = [mkdtempSync(join(tmpdir(), 'countersign-fetch-')), process.cwd()];
+const [charts, registry] = await Promise.all([startCharts(), startRegistry()]);
+afterAll(async () => {
+  process.chdir(start);
+  await Promise.all([charts.close(), registry.close()]);
+  rmSync(root, { recursive: true });
+});
+
+const POD = `apiVersion: v1
+kind: Pod
+metadata: {name: web}
+spec:
+  hostPID: {{ .Values.shared }}
+  containers: [{name: web, image: web}]
+`;
+const CHART = { 'values.yaml': 'shared: false\n', 'templates/pod.yaml': POD };
+charts.add('web', '1.0.0', CHART);
+pushChart(registry, 'charts/web', '1.0.0', CHART);
+
+const release = (version: string, values = '{}'): string => `apiVersion: source.toolkit.fluxcd.io/v1
+kind: HelmRepository
+metadata: {name: charts, namespace: shop}
+spec: {url: "${charts.url}"}
+---
+apiVersion: helm.toolkit.fluxcd.io/v2
+kind: HelmRelease
+metadata: {name: web, namespace: shop}
+spec:
+  chart: {spec: {chart: web, version: "${version}", sourceRef: {kind: HelmRepository, name: charts}}}
+  values: ${values}
+`;
+
+function put(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+let cache = '';
+beforeEach(() => {
+  process.chdir(mkdtempSync(join(root, 'repository-')));
+  cache = mkdtempSync(join(root, 'cache-'));
+  put('release.yaml', release('1.0.0'));
+  put('rules/main.rego', 'package main\n\ndeny contains "shares processes" if input.spec.hostPID\n');
+  put(
+    'countersign.yaml',
+    `apiVersion: countersign.dev/v1alpha1
+kind: Project
+environments: [{name: live, tier: production, namespaces: [shop]}]
+policies: [{path: rules}]
+registries: [{host: localhost, private: true}]
+`,
+  );
+});
+
+const run = (line: string, world: Parameters<typeof countersign>[1] = {}) =>
+  countersign(line.split(' '), { env: { COUNTERSIGN_CACHE: cache }, ...world });
+const lastLine = ({ out }: { readonly out: string }): string | undefined => out.trimEnd().split('\n').at(-1);
+const PARTLY = 'allowed: 1 of 2 parts checked, 0 failures, 1 warning in 2 objects, 1 rule';
+const WHOLLY = 'allowed: 0 failures, 0 warnings in 3 objects, 1 rule';
+
+describe('a release whose chart is not fetched', () => {
+  it('is in the last line and fails with --fail-on warn, and nothing is downloaded', async () => {
+    const asked = charts.seen.length;
+    const checked = await run('check');
+    expect([checked.exit, lastLine(checked)]).toEqual([0, PARTLY]);
+    expect(checked.out).toContain('--fetch');
+    expect((await run('check --fail-on warn')).exit).toBe(1);
+    expect([charts.seen.length, existsSync('countersign.lock')]).toEqual([asked, false]);
+  });
+
+  it('is named in every format', async () => {
+    await run(`check ${FORMAT_NAMES.map((name) => `--format ${name}=${cache}/${name}`).join(' ')}`);
+    const text = (name: string): string => readFileSync(join(cache, name), 'utf8');
+    expect(FORMAT_NAMES.filter((name) => !text(name).includes('not checked: '))).toEqual([]);
+    expect(text('markdown')).toContain('### ⚠️ Countersign: allowed for live: 1 of 2 parts checked\n');
+    expect(JSON.parse(text('json')).parts).toEqual({
+      total: 2,
+      checked: 1,
+      unchecked: [
+        { part: 'HelmRelease shop/web', reason: `"${charts.url}/web 1.0.0" is remote, and not fetched` },
+      ],
+    });
+  });
+
+  it('is named in the record, which replays, and a check that signs writes no lock file', async () => {
+    put('ci.pem', generateKeyPair().privateKeyPem);
+    chmodSync('ci.pem', 0o600);
+    expect((await run(`check --fetch --record ${cache}/r.json --key ci.pem`)).exit).toBe(0);
+    const { payload } = JSON.parse(readFileSync(`${cache}/r.json`, 'utf8')).dsseEnvelope;
+    expect(JSON.parse(Buffer.from(payload, 'base64').toString()).predicate.findings).toEqual([
+      {
+        controls: [],
+        object: '///HelmRelease shop/web',
+        result: 'warn',
+        rule: 'manifest.unchecked',
+        severity: 'high',
+      },
+    ]);
+    expect(existsSync('countersign.lock')).toBe(false);
+    expect(await run(`replay ${cache}/r.json`)).toMatchObject({ exit: 0 });
+  });
+
+  it.each([
+    ['y', WHOLLY],
+    ['', PARTLY],
+  ])('is offered at a terminal, where the answer is %j', async (answer, last) => {
+    const checked = await run('check', {
+      inIsTerminal: true,
+      errIsTerminal: true,
+      stdinLine: async () => answer,
+    });
+    expect(checked.err).toContain('fetch 1 remote now? [y/N] ');
+    expect(lastLine(checked)).toBe(last);
+  });
+});
+
+describe('fetch', () => {
+  it('pins a chart, which check then takes from the cache, and removes the pin when nothing uses it', async () => {
+    expect(await run('fetch')).toEqual({
+      exit: 0,
+      out: '1 of 1 remote fetched; countersign.lock has 1 new and 0 removed pins: commit it\n',
+      err: `fetch 1/1: ${charts.url}/web 1.0.0\n`,
+    });
+    const asked = charts.seen.length;
+    put('release.yaml', release('1.0.0', '{shared: true}'));
+    expect([(await run('check')).exit, charts.seen.length]).toEqual([1, asked]);
+    put('release.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n');
+    expect((await run('fetch')).out).toBe(
+      '0 of 0 remotes fetched; countersign.lock has 0 new and 1 removed pins: commit it\n',
+    );
+  });
+
+  it('fails for a version that does not exist, and so does check --fetch', async () => {
+    put('release.yaml', release('9.9.9'));
+    const [fetched, checked] = [await run('fetch'), await run('check --fetch')];
+    expect([fetched.exit, checked.exit]).toEqual([3, 3]);
+    expect(fetched.err).toMatch(/^release\.yaml:\d+:\d+: .*9\.9\.9.*\[RENDER_FETCH\]$/m);
+  });
+
+  it('warns of a range, and refuses other content than the lock file pins', async () => {
+    put('release.yaml', release('1.x'));
+    expect((await run('check --fetch')).err).toContain('the cluster may resolve');
+    cache = mkdtempSync(join(root, 'cache-'));
+    charts.add('web', '1.0.0', { ...CHART, 'values.yaml': 'shared: false # changed\n' });
+    const checked = await run('check --fetch');
+    expect([checked.exit, checked.out.includes('[RENDER_DIGEST]')]).toEqual([3, true]);
+  });
+});
+
+describe('a remote chart on the command line', () => {
+  it.each([
+    ['in a registry', `oci://${registry.host}/charts/web:1.0.0 --plain-http`],
+    ['in a repository', `web --repo ${charts.url} --version 1.0.0`],
+  ])('is checked and rendered %s', async (_, chart) => {
+    const [checked, rendered] = [await run(`check ${chart} --set shared=true`), await run(`render ${chart}`)];
+    expect([checked.exit, checked.out.includes(cache)]).toEqual([1, false]);
+    expect(rendered.out).toBe(`---\n# Source: web/templates/pod.yaml\n${POD.replace(/{{.*}}/, 'false')}`);
+    expect(existsSync('countersign.lock')).toBe(false);
+  });
+
+  it.each([
+    ['check --repo https://charts.example', '--repo needs a remote chart'],
+    ['check a b --repo https://charts.example', '--repo needs the name of one chart'],
+    ['check oci://registry.example', '"oci://registry.example" is not the address of a chart'],
+    ['check oci://registry.example/web:1 --version 2', 'the address has a version, and so has --version'],
+  ])('refuses %s', async (line, message) => {
+    const { exit, err } = await run(line);
+    expect([exit, err.split('\n')[0]]).toEqual([2, `countersign: ${message}`]);
+  });
+});
+
+describe('a local chart', () => {
+  beforeEach(() => {
+    rmSync('release.yaml');
+    put('web/Chart.yaml', 'apiVersion: v2\nname: web\nversion: 1.0.0\n');
+    put('web/values.yaml', 'shared: true\n');
+    put('web/templates/tests/pod.yaml', POD);
+    put(
+      'web/templates/a.yaml',
+      'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\n  labels: {a: b, a: b}\n',
+    );
+  });
+
+  it('loses the templates that are excluded, but not for a record', async () => {
+    const exclude = '--exclude web/templates/tests/**';
+    expect([(await run('check')).exit, (await run(`check ${exclude}`)).exit]).toEqual([1, 0]);
+    put('ci.pem', generateKeyPair().privateKeyPem);
+    chmodSync('ci.pem', 0o600);
+    const recorded = await run(`check web ${exclude} --record ${cache}/r.json --key ci.pem`);
+    expect(recorded.exit).toBe(1);
+    expect(recorded.err).toContain(
+      'web/templates/tests/pod.yaml is excluded, but counts, because Helm applies it',
+    );
+  });
+
+  it.each(['mine.yaml', 'web/values.yaml'])('names the line of a fault in %s', async (file) => {
+    put('mine.yaml', 'a: b\n');
+    put(file, 'shared:\u00a0false\nreplicas: 2\n');
+    expect((await run('check web --values mine.yaml')).err.split('\n')[0]).toBe(
+      `${file}:1:8: a no-break space (U+00A0) stands where YAML needs a plain space or none [RENDER_FAILED]`,
+    );
+  });
+});
