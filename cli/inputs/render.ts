@@ -17,7 +17,6 @@ import {
   rendered,
   searchWorkingFolder,
 } from '../../project/discover/paths.ts';
-import { lazyRenderer } from '../../project/discover/renderer.ts';
 import { delivered, named } from '../../project/discover/rendering.ts';
 import type { ManifestReadOptions, RenderedFor } from '../../project/discover/settings.ts';
 import { type ReadSources, together } from '../../project/discover/sources.ts';
@@ -30,6 +29,7 @@ import type { Io } from '../io.ts';
 import { countSkipped, type SkippedCounts } from '../output/skipped.ts';
 import { withDeletes } from './deletes.ts';
 import { refuseIdleRenderFlags, renderSettings } from './render_flags.ts';
+import { rendererFor } from './renderer.ts';
 
 export interface InputOptions {
   /** Objects that name no namespace get the one from `--namespace`. */
@@ -41,6 +41,8 @@ export interface InputOptions {
   readonly mayLack: boolean;
   /** A renderer that several command lines share. Without it, each call opens its own. */
   readonly renderer?: Renderer;
+  /** Lets its own renderer use the cache. Set only if nobody signs or applies the renderings. */
+  readonly mayCache?: boolean | undefined;
   /** Finds and downloads remotes. A shared renderer must have its `find`. */
   readonly fetching: Fetching;
   /** Tells whether the user leaves out a path in a folder. Absent: everything is searched. */
@@ -71,11 +73,9 @@ export async function readInputs(args: Args, io: Io, options: InputOptions): Pro
     hasSource: from !== undefined,
     namesObjects: options.namesObjects === true,
   });
-  const { installation, reader, environment, mayLack, isExcluded = () => false } = options;
+  const { reader, environment, mayLack, isExcluded = () => false } = options;
   const { find, reading } = options.fetching;
-  const renderer =
-    options.renderer ??
-    lazyRenderer({ toolchain: installation.toolchain, yaml: reader, find, now: io.now() });
+  const renderer = options.renderer ?? rendererFor({ ...options, find }, io);
   const settings = renderSettings(args, environment);
   const by: ManifestReadOptions = {
     reader,

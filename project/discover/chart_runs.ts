@@ -2,8 +2,19 @@
 // Decides how often, and with which values files, each Helm chart in a searched folder is rendered.
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { isForEveryChart } from '../../engine/config/values.ts';
+import { isCovered } from './covered_paths.ts';
 import type { ChartRun } from './rendering.ts';
-import { chartJob, type RenderedFor, type RenderSettings, readLocal, valuesFile } from './settings.ts';
+import {
+  chartJob,
+  type RenderedFor,
+  type RenderSettings,
+  readLocal,
+  statedValues,
+  valuesFile,
+} from './settings.ts';
+import { tierOf } from './tiers.ts';
+import { type FoundValues, nameInChart } from './values_files.ts';
 
 interface ChartRunOptions {
   /** The folder that was searched. */
@@ -13,31 +24,26 @@ interface ChartRunOptions {
   readonly settings: RenderSettings;
   /** The folders of all charts. */
   readonly charts: readonly string[];
+  /** The values files that the search found for this chart. */
+  readonly found: readonly FoundValues[];
   /** True for a check that signs nothing. Dependencies of a chart may then be missing, and every values file is tried. */
   readonly mayLack: boolean;
 }
-
-const VARIANT = /^values[-_.](.+)\.ya?ml$/i;
 
 /**
  * Lists the renderings of one chart. The first case that applies decides:
  * - The caller or the environment gives values: one rendering with those.
  * - The chart has files named after the environment, such as `values-production.yaml`: one rendering for each.
  * - The check signs a record: one rendering with the chart's defaults.
- * - Otherwise: the defaults, and each `values-*.yaml`. Test values in `ci/` are fallbacks (`isInstead`), tried only if all others fail.
+ * - Otherwise: the defaults, and each values file. Test values in `ci/` are fallbacks (`isInstead`) for a chart without other values.
  */
 export function chartRunsOf(chart: string, options: ChartRunOptions): readonly ChartRun[] {
   const environment = withOwnValues(options.environment, chart, options.charts);
-  const job = chartJob(options.settings, environment);
+  const job = chartJob(options.settings, environment, chart);
   const isNamed = options.settings.release !== undefined;
-  const valuesWith = (file: string | undefined) => [
-    ...job.values,
-    ...(file === undefined ? [] : valuesFile(file)),
-  ];
-  // `label` tells the renderings apart in reports. It is the name of the added values file, or empty if there is none.
-  const runOf = (label: string, file?: string, isInstead?: true): ChartRun => ({
-    label,
-    ...(isInstead ? { isInstead } : {}),
+  // `label` tells the renderings apart in reports. It is the path of the added values file, or empty if there is none.
+  const runOf = (values?: FoundValues): ChartRun => ({
+    label: values === undefined ? '' : relative(chart, values.file),
     source: {
       path: chart,
       root: options.root,
@@ -46,22 +52,36 @@ export function chartRunsOf(chart: string, options: ChartRunOptions): readonly C
         ...job,
         ...(isNamed
           ? {}
-          : { release: releaseOf(relative(options.folder, chart), options.mayLack ? label : '') }),
-        values: valuesWith(file),
+          : { release: releaseOf(relative(options.folder, chart), options.mayLack ? values?.name : '') }),
+        values: [...job.values, ...(values ? [...values.common, values.file] : []).flatMap(valuesFile)],
       },
       ...(options.mayLack ? { mayLack: true as const } : {}),
     },
   });
-  const isStated = options.settings.values.length + (environment?.values ?? []).length > 0;
-  if (isStated) return [runOf('')];
-  const named = variantsOf(chart);
-  const own = named.filter(({ name }) => isNamedLike(name, environment));
-  const ofTests = testValuesOf(chart).map((file) => runOf(relative(chart, file), file, true));
-  const runs = (variants: typeof named) => variants.map(({ file }) => runOf(relative(chart, file), file));
-  // A signed record must list exactly the objects that get applied, so it does not try every values file.
-  if (!options.mayLack) return own.length > 0 ? runs(own) : [runOf('')];
-  return own.length > 0 ? runs(own) : [runOf(''), ...runs(named), ...ofTests];
+  if (options.settings.values.length > 0 || statedValues(environment, chart) !== undefined) return [runOf()];
+  // In the rest of a repository, a chart that environments have covered is only rendered with the values that they did not use.
+  const { rest } = environment ?? {};
+  if (rest && isCovered(chart, rest)) return options.found.map(runOf);
+  const chosen = rest === undefined ? environment : undefined;
+  // A signed record must list exactly the objects that get applied, so it takes no file that was only guessed to belong to the chart.
+  const found = options.mayLack ? options.found : variantsOf(chart);
+  const own = found.filter(({ name }) => isNamedLike(name, chosen?.name));
+  if (own.length > 0) return own.map(runOf);
+  if (!options.mayLack) return [runOf()];
+  // The values of other environments do not show that this one has any.
+  const real = found.filter(({ name }) => !isOfAnother(name, chosen));
+  const others = chosen?.paths === undefined ? found : real;
+  const fallbacks = others.length > 0 ? [] : testValuesOf(chart);
+  return [
+    { ...runOf(), ...(real.length > 0 && { isSpare: true }) },
+    ...others.map(runOf),
+    ...fallbacks.map((file): ChartRun => ({ ...runOf({ name: '', file, common: [] }), isInstead: true })),
+  ];
 }
+
+const isOfAnother = (name: string, environment: RenderedFor | undefined): boolean =>
+  environment !== undefined &&
+  (tierOf(name) !== undefined || (environment.siblings ?? []).some((other) => isNamedLike(name, other)));
 
 const RELEASE = 'release-name';
 const RELEASE_MAX = 53;
@@ -70,8 +90,7 @@ const RELEASE_MAX = 53;
  * The Helm release name. Each rendering has its own, so that the objects of two charts or values files do not collide. It comes from the
  * chart's path inside the searched folder, so it is the same on every machine.
  */
-function releaseOf(chart: string, label: string): string {
-  const variant = VARIANT.exec(label)?.[1] ?? '';
+function releaseOf(chart: string, variant = ''): string {
   const words = `${basename(chart) || RELEASE}-${variant}`.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
   return words.slice(0, RELEASE_MAX).replaceAll(/^-+|-+$/g, '') || RELEASE;
 }
@@ -82,7 +101,7 @@ function withOwnValues(
   chart: string,
   charts: readonly string[],
 ): RenderedFor | undefined {
-  if (environment?.values === undefined) return environment;
+  if (environment?.values === undefined || !isForEveryChart(environment.values)) return environment;
   const isIn = (file: string, folder: string): boolean =>
     !/^\.\.(?:[/\\]|$)/.test(relative(resolve(folder), resolve(file)));
   const values = environment.values.filter(
@@ -91,12 +110,13 @@ function withOwnValues(
   return { ...environment, values };
 }
 
-function variantsOf(chart: string): readonly { readonly name: string; readonly file: string }[] {
+function variantsOf(chart: string): readonly FoundValues[] {
   return readdirSync(chart)
     .sort()
-    .flatMap((file) => {
-      const name = VARIANT.exec(file)?.[1];
-      return name === undefined ? [] : [{ name, file: join(chart, file) }];
+    .flatMap((entry) => {
+      const file = join(chart, entry);
+      const name = nameInChart(chart, file);
+      return name === undefined ? [] : [{ name, file, common: [] }];
     });
 }
 
@@ -108,12 +128,12 @@ const SHORT: Readonly<Record<string, string>> = {
   testing: 'test',
 };
 
-function isNamedLike(name: string, environment: RenderedFor | undefined): boolean {
+export function isNamedLike(name: string, environment: string | undefined): boolean {
   if (environment === undefined) return false;
   const full = (word: string): string =>
     Object.entries(SHORT).find(([, short]) => short === word)?.[0] ?? word;
   const words = name.toLowerCase().split(/[-_.]/).map(full);
-  return name === environment.name || words.includes(full(environment.name.toLowerCase()));
+  return name === environment || words.includes(full(environment.toLowerCase()));
 }
 
 /** The values files in `ci/`, a convention of Helm's chart-testing tool. They are a fallback for charts with required values. */

@@ -69,9 +69,13 @@ function filesOf(error: unknown): ReadonlySet<string> | undefined {
 function withoutRepeats(documents: readonly Document[], sources: readonly Source[]): readonly Document[] {
   const rendered = new Set(sources.flatMap(({ name, origins }) => (origins === undefined ? [] : [name])));
   if (rendered.size === 0) return documents;
+  // Each values file gets findings of its own, and spare defaults must not stand for an object that is deployed.
+  const variants = new Map(
+    sources.map(({ name, rendering, isSpare }) => [name, isSpare ? name : rendering?.values.join('\n')]),
+  );
   const firsts = new Map<string, Document>();
   return documents.filter((document) => {
-    const text = Buffer.from(document.json).toString('latin1');
+    const text = `${variants.get(document.file) ?? ''}\n${Buffer.from(document.json).toString('latin1')}`;
     const first = firsts.get(text);
     if (first === undefined) firsts.set(text, document);
     if (first === undefined || !rendered.has(document.file)) return true;
@@ -119,9 +123,13 @@ export function nameForRecord(documents: readonly Document[], given: readonly st
 }
 
 /** The error for a folder without anything to evaluate: an empty check must not count as allowed. */
-export function nothingIn({ searched }: ReadSources): EngineError {
+export function nothingIn({ searched, unchecked: [lacking] = [] }: ReadSources): EngineError {
   const [first] = searched?.unread ?? [];
   if (first !== undefined) return first;
+  if (lacking !== undefined)
+    return new EngineError('RENDER_SOURCE', `no part could be checked: ${lacking.part}: ${lacking.reason}`, {
+      hint: lacking.remedy ?? 'fix that part, or leave it out with --exclude',
+    });
   return new EngineError('INPUT_EMPTY', 'there are no Kubernetes objects, charts or overlays here', {
     hint: "pass the folder or file that holds them; --explain-files lists what was left out; Countersign's own files in a folder are skipped",
   });

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the result of a folder search into sources to evaluate. Plain manifests are taken as they are; Helm charts, Kustomize overlays and
 // GitOps sources are rendered.
+import { dirname, resolve } from 'node:path';
 import { findNothing } from '../../engine/render/remote.ts';
 import { rootOf } from '../../engine/render/root.ts';
 import { chartRunsOf } from './chart_runs.ts';
 import { mayBeGitOps } from './contents.ts';
-import type { FolderContents } from './search.ts';
+import type { FolderContents, LeftOut } from './search.ts';
 import type { ManifestReadOptions } from './settings.ts';
 import type { ReadSources } from './sources.ts';
 
 /** Whether a folder has more than plain manifests. Most do not, and then the rendering code is never loaded. */
-const needsRendering = ({ charts, overlays, files }: FolderContents): boolean =>
-  charts.length > 0 || overlays.length > 0 || files.some(mayBeGitOps);
+const needsRendering = ({ charts, overlays, helmfiles, files }: FolderContents): boolean =>
+  helmfiles !== undefined || charts.length > 0 || overlays.length > 0 || files.some(mayBeGitOps);
 
 /**
  * Reads and renders the contents of a folder. With `by.mayLack` (a check that signs nothing), a chart or overlay that cannot be rendered is
@@ -24,8 +25,8 @@ export async function readFolder(
   contained: FolderContents,
   by: ManifestReadOptions,
 ): Promise<ReadSources> {
-  const { files, others, leftOut } = contained;
   if (!needsRendering(contained)) {
+    const { files, others, leftOut } = contained;
     const origin = { charts: 0, overlays: 0, sources: 0, files: files.length };
     return {
       sources: files,
@@ -37,26 +38,56 @@ export async function readFolder(
   const { renderer, environment, settings, mayLack } = by;
   const root = rootOf(folder, settings.root);
   const { renderContained } = await import('./render.ts');
-  const { absentContent, warningsOf } = await import('./warnings.ts');
-  const done = await renderContained(contained, {
-    renderer,
-    yaml: by.reader,
-    find: by.find ?? findNothing,
-    environment,
-    root,
-    cluster: settings.cluster,
-    mayLack,
-    runsOf: (chart) =>
-      chartRunsOf(chart, { folder, root, environment, settings, charts: contained.charts, mayLack }),
-  });
+  const { isHereIn } = await import('./here.ts');
+  const { warningsOf } = await import('./warnings.ts');
+  const installed =
+    contained.helmfiles && (await (await import('./helmfile.ts')).renderHelmfiles(contained, root, by));
+  const rest = installed?.rest ?? contained;
+  const { others, leftOut } = rest;
+  const done = await renderContained(
+    rest,
+    {
+      renderer,
+      yaml: by.reader,
+      find: by.find ?? findNothing,
+      isHere: isHereIn(root, by),
+      environment,
+      root,
+      cluster: settings.cluster,
+      mayLack,
+      runsOf: (chart) =>
+        chartRunsOf(chart, {
+          folder,
+          root,
+          environment,
+          settings,
+          charts: contained.charts,
+          found: contained.values?.get(chart) ?? [],
+          mayLack,
+        }),
+    },
+    installed?.releases,
+  );
   const { rendered, unread, counts } = done;
+  // No overlay uses a component that a Flux Kustomization adds.
+  const isLeftOut = ({ path, reason }: LeftOut): boolean =>
+    reason !== 'unused' || !(done.covered.has(resolve(path)) || done.covered.has(dirname(resolve(path))));
   const [first] = unread;
   if (!mayLack && first !== undefined) throw first;
   return {
     sources: [...done.files, ...rendered.map(({ source }) => source)],
-    warnings: [...warningsOf(rendered), ...done.warnings, ...absentContent(rendered, done.elsewhere)],
+    warnings: [...warningsOf(rendered), ...done.warnings, ...(installed?.warnings ?? [])],
     unstable: rendered.flatMap(({ unstable }) => unstable),
-    unchecked: [...rendered.flatMap((one) => one.unchecked ?? []), ...done.unchecked],
-    searched: { origin: { ...counts, files: done.files.length }, leftOut, others, unread },
+    unchecked: [
+      ...rendered.flatMap((one) => one.unchecked ?? []),
+      ...done.unchecked,
+      ...(installed?.unchecked ?? []),
+    ],
+    searched: {
+      origin: { ...counts, files: done.files.length },
+      leftOut: leftOut.filter(isLeftOut),
+      others,
+      unread,
+    },
   };
 }

@@ -13,7 +13,6 @@ import { readManifests } from '../files/manifests.ts';
 import { attempt, readSource } from '../files/read.ts';
 import { readFolder } from './folder.ts';
 import { ignoredIn } from './ignored.ts';
-import { inPart } from './outcome.ts';
 import { pathsOfEnvironment, restOf } from './scope.ts';
 import { type FolderContents, searchFolder } from './search.ts';
 import { chartJob, type ManifestReadOptions, type RenderedFor, readLocal } from './settings.ts';
@@ -113,6 +112,7 @@ async function readOverlay(
     ...(mayLack && { mayLack }),
   });
   if (built.unread === undefined) return rendered(built);
+  const { inPart } = await import('./outcome.ts');
   const origin = { charts: 0, overlays: 1, sources: 0, files: 0 };
   const unread = built.unread.map((error) =>
     inPart(error, path, error.location ?? { file: path, line: 1, column: 1 }),

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders everything in a searched folder: Helm charts, Kustomize overlays, and the content that Flux and Argo CD sources refer to.
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
-import type { EngineError, Source } from '../../engine/index.ts';
+import { EngineError, type Source } from '../../engine/index.ts';
+import { OUTSIDE_HINT } from '../../engine/render/failure/tool.ts';
 import type { RenderedStream } from '../../engine/render/index.ts';
+import { KUSTOMIZATIONS } from '../../engine/render/recognise.ts';
+import { withDefaults } from './defaults.ts';
 import { renderSources } from './gitops.ts';
+import { inPart } from './outcome.ts';
 import { type Direct, named, type RenderingContext, refusalOf } from './rendering.ts';
 import type { FolderContents } from './search.ts';
 
@@ -17,28 +22,29 @@ export interface RenderedFolder {
   readonly unread: readonly EngineError[];
   /** The parts that were not rendered, without an error. Those of a rendering are in that rendering. */
   readonly unchecked: readonly UncheckedPart[];
-  /** The GitOps sources whose content is in another repository or a registry. */
-  readonly elsewhere: ReadonlySet<string>;
+  /** The absolute paths of the files and folders that GitOps sources apply. */
+  readonly covered: ReadonlySet<string>;
   readonly counts: { readonly charts: number; readonly overlays: number; readonly sources: number };
 }
 
 /**
  * Renders every chart and overlay. If a GitOps source (an Argo CD Application, or a Flux Kustomization or HelmRelease) points to one, only
  * the rendering with that source's settings is returned.
+ * @param releases the releases of helmfiles, which are rendered already
  * @throws {EngineError} for faults of the installation
  */
 export async function renderContained(
   contained: FolderContents,
   by: RenderingContext,
+  releases: readonly Direct[] = [],
 ): Promise<RenderedFolder> {
   // First each chart and overlay is rendered by itself. Those that a GitOps source covers are dropped again below.
-  const direct: Direct[] = [];
-  for (const folder of contained.charts) direct.push(await runCharts(folder, by));
-  for (const folder of contained.overlays) {
-    const label = contained.charts.includes(folder) ? 'kustomization' : '';
-    const run = async () => named(await by.renderer.kustomize({ path: folder, root: by.root }), label);
-    direct.push(await runAll(folder, 'overlays', [run]));
-  }
+  const first = await Promise.all([
+    ...releases,
+    ...contained.charts.map((folder) => runCharts(folder, by)),
+    ...contained.overlays.map((folder) => runOverlay(folder, contained.charts.includes(folder), by)),
+  ]);
+  const direct = await withOutsideFiles(first, contained, by);
   const ofSources = await renderSources(contained.files, direct, by);
   const left = direct.filter(({ folder }) => !ofSources.covered.has(resolve(folder)));
   const count = (kind: Direct['kind']): number =>
@@ -49,8 +55,8 @@ export async function renderContained(
       ({ name }) => !ofSources.covered.has(resolve(name)),
     ),
     warnings: ofSources.warnings,
-    elsewhere: ofSources.elsewhere,
-    unchecked: [],
+    unchecked: ofSources.unchecked,
+    covered: ofSources.covered,
     unread: [...ofSources.unread, ...left.flatMap(({ refusals }) => refusals)],
     counts: { charts: count('charts'), overlays: count('overlays'), sources: ofSources.count },
   };
@@ -69,10 +75,16 @@ function joined(found: readonly Source[], applied: readonly Source[]): readonly 
 
 /** Renders a chart with each set of values. If all fail, the fallback values are tried until one works. */
 async function runCharts(folder: string, { renderer, runsOf }: RenderingContext): Promise<Direct> {
-  const runs = runsOf(folder).map(({ label, source, isInstead }) => ({
+  const runs = runsOf(folder).map(({ label, source, isInstead, isSpare }) => ({
     isInstead,
+    isSpare,
     run: async () => named(await renderer.chart(source), label),
   }));
+  const [defaults, ...real] = runs.map(({ run }) => run);
+  if (defaults !== undefined && runs[0]?.isSpare)
+    return withDefaults(
+      ...(await Promise.all([runAll(folder, 'charts', real), runAll(folder, 'charts', [defaults])])),
+    );
   const pick = (isInstead: boolean) =>
     runs.filter((one) => (one.isInstead === true) === isInstead).map(({ run }) => run);
   const first = await runAll(folder, 'charts', pick(false));
@@ -84,18 +96,72 @@ async function runCharts(folder: string, { renderer, runsOf }: RenderingContext)
   return first;
 }
 
+/** A folder that is a chart too gets a label, because two renderings must not share a name. */
+function runOverlay(
+  path: string,
+  isChart: boolean,
+  by: RenderingContext,
+  isUnrestricted = false,
+): Promise<Direct> {
+  const { renderer, root, cluster, mayLack } = by;
+  const source = {
+    path,
+    root,
+    cluster,
+    ...(mayLack && { mayLack }),
+    ...(isUnrestricted && { isUnrestricted }),
+  };
+  return runAll(path, 'overlays', [
+    async () => named(await renderer.kustomize(source), isChart ? 'kustomization' : ''),
+  ]);
+}
+
+/** The signs of a repository whose overlays may read files outside their folder: an object of Flux, or that setting of Argo CD. */
+const UNRESTRICTED = [
+  /^\s*"?apiVersion"?:\s*["']?\w+\.toolkit\.fluxcd\.io\//m,
+  /--load[-_]restrictor[ =]+(?:LoadRestrictionsNone|none)/,
+];
+
+/** Builds the overlays again that failed for a file outside their folder, if the controller of the repository allows that. */
+async function withOutsideFiles(
+  direct: readonly Direct[],
+  { files, charts }: FolderContents,
+  by: RenderingContext,
+): Promise<readonly Direct[]> {
+  const isRestricted = ({ kind, refusals }: Direct): boolean =>
+    kind === 'overlays' && refusals.some(({ hint }) => hint === OUTSIDE_HINT);
+  if (!direct.some(isRestricted)) return direct;
+  const streams = [...files, ...direct.flatMap(({ rendered }) => rendered.map(({ source }) => source))];
+  if (
+    !streams.some(({ bytes }) =>
+      UNRESTRICTED.some((sign) => sign.test(Buffer.from(bytes).toString('latin1'))),
+    )
+  )
+    return direct;
+  return Promise.all(
+    direct.map((one) =>
+      isRestricted(one) ? runOverlay(one.folder, charts.includes(one.folder), by, true) : one,
+    ),
+  );
+}
+
 async function runAll(
   folder: string,
   kind: Direct['kind'],
   runs: readonly (() => Promise<RenderedStream>)[],
 ): Promise<Direct> {
-  const rendered: RenderedStream[] = [];
-  const refusals: EngineError[] = [];
-  for (const run of runs)
-    try {
-      rendered.push(await run());
-    } catch (error) {
-      refusals.push(refusalOf(error));
-    }
-  return { folder, kind, rendered, refusals };
+  const results = await Promise.all(runs.map((run) => run().catch(refusalOf)));
+  const file = join(
+    folder,
+    (kind === 'charts' ? ['Chart.yaml'] : KUSTOMIZATIONS).find((name) => existsSync(join(folder, name))) ??
+      '',
+  );
+  return {
+    folder,
+    kind,
+    rendered: results.flatMap((one) => (one instanceof EngineError ? [] : [one])),
+    refusals: results
+      .flatMap((one) => (one instanceof EngineError ? [one] : (one.unread ?? [])))
+      .map((error) => inPart(error, folder, error.location ?? { file, line: 1, column: 1 })),
+  };
 }

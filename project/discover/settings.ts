@@ -1,26 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 // The settings for rendering Helm charts, combined from the caller's flags and the Project's environment.
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { isProtected } from '../../engine/config/delivery.ts';
 import { exactNamespaces } from '../../engine/config/namespaces.ts';
 import type { Environment } from '../../engine/config/project.ts';
+import { chartsWithValues, isForEveryChart } from '../../engine/config/values.ts';
 import { EngineError } from '../../engine/index.ts';
 import type { ChartSource, Renderer, ValueStep } from '../../engine/render/index.ts';
 import type { FindRemote } from '../../engine/render/remote.ts';
 import { decodeValuesFile } from '../../engine/render/text.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readSource } from '../files/read.ts';
+import type { Covered } from './covered_paths.ts';
 
 /** The part of an environment that rendering depends on. */
-export type RenderedFor = Pick<Environment, 'name'> &
-  Partial<
+export type RenderedFor = Pick<Environment, 'name'> & {
+  /** Set if the environment only lends its rules to the files that belong to no environment. */
+  readonly rest?: Covered;
+} & Partial<
     Pick<
       Environment,
       | 'namespaces'
       | 'namespaceSelector'
       | 'namespacesFrom'
+      | 'paths'
+      | 'siblings'
       | 'values'
       | 'kubernetes'
       | 'apiVersions'
+      | 'generators'
       | 'require'
       | 'clusterScoped'
     >
@@ -44,6 +53,8 @@ export interface RenderSettings {
   /** Values, in the order in which Helm applies them. */
   readonly values: readonly ValueStep[];
   readonly cluster: Cluster;
+  /** The only environment variables that the templates of a helmfile see. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 /** Everything needed to read the paths of a check and to render its charts and overlays. */
@@ -52,6 +63,8 @@ export interface ManifestReadOptions {
   readonly renderer: Renderer;
   /** The same function that the renderer has. Absent: nothing remote is fetched. */
   readonly find?: FindRemote;
+  /** The environment variables, to ask Git for the remotes of the repository. Absent: they are not known. */
+  readonly environ?: Readonly<Record<string, string | undefined>>;
   readonly environment: RenderedFor | undefined;
   readonly settings: RenderSettings;
   /** Whether reading goes on if a chart or overlay cannot be rendered. False for a signed record, whose objects must be complete. */
@@ -63,13 +76,34 @@ export interface ManifestReadOptions {
 export const chartJob = (
   { release = 'release-name', namespace, includeCrds, values, cluster }: RenderSettings,
   environment: RenderedFor | undefined,
+  chart: string,
 ): ChartSource['job'] => ({
   release,
   namespace: namespace ?? onlyNamespace(environment) ?? 'default',
   ...((includeCrds ?? guardsDefinitions(environment)) && { includeCrds: true }),
-  values: [...(environment?.values ?? []).flatMap(valuesFile), ...values],
+  values: [...(statedValues(environment, chart) ?? []).flatMap(valuesFile), ...values],
   ...cluster,
 });
+
+/**
+ * The values files that the environment states for a chart. An empty list states that the chart is installed with its defaults.
+ * @throws {EngineError} INPUT_UNREADABLE for values of a chart that does not exist, because a misspelt chart would get none
+ */
+export function statedValues(
+  environment: RenderedFor | undefined,
+  chart: string,
+): readonly string[] | undefined {
+  const { values = [], name } = environment ?? {};
+  if (isForEveryChart(values)) return values.length === 0 ? undefined : values;
+  const missing = chartsWithValues(values).find((path) => !existsSync(path));
+  if (missing !== undefined)
+    throw new EngineError(
+      'INPUT_UNREADABLE',
+      `environment ${JSON.stringify(name)} has values for the chart ${JSON.stringify(missing)}, which does not exist`,
+      { hint: 'correct "values" in the Project; paths begin at the folder of the Project' },
+    );
+  return Object.entries(values).find(([path]) => resolve(path) === resolve(chart))?.[1];
+}
 
 /** `helm install` creates the CRDs of a chart. If the environment requires a record for them, they must be among its objects. */
 const guardsDefinitions = (environment: RenderedFor | undefined): boolean =>

@@ -8,6 +8,8 @@ import { type Piece, piecesOf, type SendRenderRequest } from './pieces.ts';
 export interface KustomizeChange {
   readonly images?: readonly object[];
   readonly patches?: readonly object[];
+  /** Built-in transformers of Kustomize, each as text. */
+  readonly transformers?: readonly string[];
 }
 
 const FOLDER = '/rendered';
@@ -24,13 +26,13 @@ const ROUNDS_MAX = 10;
  */
 export async function buildPieces(
   pieces: readonly Piece[],
-  { images = [], patches = [] }: KustomizeChange,
+  { images = [], patches = [], transformers }: KustomizeChange,
   { send, at }: { readonly send: SendRenderRequest; readonly at: Location },
 ): Promise<readonly Piece[]> {
   if (pieces.length === 0) return [];
   const files = pieces.map(({ bytes }, index) => ({ path: `piece-${index}.yaml`, bytes }));
   const resources = files.map(({ path }) => path);
-  const text = JSON.stringify({ resources, images, patches, sortOptions: { order: 'fifo' } });
+  const text = JSON.stringify({ resources, images, patches, transformers, sortOptions: { order: 'fifo' } });
   const parts = [{ path: 'kustomization.yaml', bytes: Buffer.from(text) }, ...files].map((part) => ({
     ...part,
     path: `${FOLDER}/${part.path}`,

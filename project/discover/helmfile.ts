@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+// Renders the releases of the helmfiles in a folder. Each release is one part in each environment, and one that fails hides no other.
+import { resolve } from 'node:path';
+import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
+import { EngineError } from '../../engine/index.ts';
+import {
+  explainedBy,
+  type Gap,
+  GapError,
+  type HelmfileContext,
+  type Listed,
+  placed,
+  planRelease,
+  type ReleasePlan,
+  textAt,
+} from '../../engine/render/helmfile/index.ts';
+import type { RenderedStream } from '../../engine/render/index.ts';
+import { findNothing } from '../../engine/render/remote.ts';
+import { type HelmfileRun, runsOf } from './helmfile_environments.ts';
+import { type Direct, delivered, refusalOf } from './rendering.ts';
+import type { FolderContents } from './search.ts';
+import { chartJob, type ManifestReadOptions } from './settings.ts';
+
+export interface RenderedHelmfiles {
+  /** One for each release that was rendered or has an error. */
+  readonly releases: readonly Direct[];
+  /** The releases and helmfiles without a rendering. */
+  readonly unchecked: readonly UncheckedPart[];
+  readonly warnings: readonly string[];
+  /** The contents of the folder without the charts, values files and patches of the releases. */
+  readonly rest: FolderContents;
+}
+
+/** The outcome of one release. `covered` are the paths that are not evaluated by themselves any more. */
+interface Outcome {
+  readonly direct?: Direct;
+  readonly unchecked?: readonly UncheckedPart[];
+  readonly covered?: readonly string[];
+}
+
+/** @throws {EngineError} for faults of the installation */
+export async function renderHelmfiles(
+  contained: FolderContents,
+  root: string,
+  by: ManifestReadOptions,
+): Promise<RenderedHelmfiles> {
+  const read = await Promise.all(
+    (contained.helmfiles ?? []).map(async (file) => ({
+      file,
+      runs: await runsOf(file, by.environment, () => contextOf(file, root, by)),
+    })),
+  );
+  type Read = (typeof read)[number];
+  const includes = ({ runs }: Read, { file }: Read): boolean =>
+    runs.some(({ context }) => context.included.has(resolve(file)));
+  const tops = read.filter((one) => !read.some((other) => includes(other, one) && !includes(one, other)));
+  const runs = tops.flatMap((one) => one.runs);
+  const names = new Map<string, number>();
+  const outcomes = await Promise.all(
+    runs.flatMap((run) => run.listed.map((one) => outcomeOf(one, namesOf(one, run, names), run.context, by))),
+  );
+  const used = new Set(read.flatMap((one) => one.runs.flatMap(({ context }) => [...context.used])));
+  const covered = new Set(outcomes.flatMap((one) => one.covered ?? []).map((path) => resolve(path)));
+  const isLeft = (path: string): boolean => !covered.has(resolve(path));
+  return {
+    releases: outcomes.flatMap(({ direct }) => direct ?? []),
+    unchecked: outcomes.flatMap(({ unchecked }) => unchecked ?? []),
+    warnings: [...new Set(tops.flatMap(({ file, runs: own }) => warningsOf(file, own)))],
+    rest: {
+      ...contained,
+      charts: contained.charts.filter(isLeft),
+      overlays: contained.overlays.filter(isLeft),
+      // A file with objects stays although a helmfile names it as values, since somebody could apply it.
+      files: contained.files.filter(({ name }) => isLeft(name)),
+      others: contained.others.filter(({ name }) => !used.has(resolve(name))),
+      leftOut: contained.leftOut.filter(({ path }) => !used.has(resolve(path))),
+    },
+  };
+}
+
+function contextOf(file: string, root: string, by: ManifestReadOptions): HelmfileContext {
+  const { reader, renderer, settings, environment, mayLack } = by;
+  return {
+    root,
+    yaml: reader,
+    find: by.find ?? findNothing,
+    template: (batch) => renderer.template(batch),
+    variables: settings.variables ?? {},
+    // The helmfile has the values of its releases, so those that the Project states for charts do not count.
+    job: chartJob(settings, environment && { ...environment, values: [] }, file),
+    mayLack,
+    used: new Set(),
+    included: new Set(),
+    markers: new Map(),
+    unset: new Set(),
+    environments: new Set(),
+    warnings: new Set(),
+  };
+}
+
+function warningsOf(file: string, runs: readonly HelmfileRun[]): readonly string[] {
+  const unset = [...new Set(runs.flatMap(({ context }) => [...context.unset]))].sort();
+  const names = unset.map((name) => JSON.stringify(name)).join(', ');
+  return [
+    ...runs.flatMap(({ context }) => [...context.warnings].sort()),
+    ...(unset.length === 0
+      ? []
+      : [`${file}: "env" finds no ${names}: pass each with --helmfile-var NAME=VALUE`]),
+  ];
+}
+
+/** `part` is like `helmfile.yaml (release shop/web, production)`, and `label` is the text in its brackets. */
+interface Names {
+  readonly part: string;
+  readonly label: string;
+}
+
+function namesOf({ file, entry }: Listed, { environment }: HelmfileRun, taken: Map<string, number>): Names {
+  const release =
+    entry && `release ${[textAt(entry, 'namespace') ?? [], textAt(entry, 'name') ?? ''].flat().join('/')}`;
+  const words = [release ?? [], environment === 'default' ? [] : environment].flat();
+  const key = JSON.stringify([file, words]);
+  const number = (taken.get(key) ?? 0) + 1;
+  taken.set(key, number);
+  const label = [...words, ...(number > 1 ? [number] : [])].join(', ');
+  return { label, part: label === '' ? file : `${file} (${label})` };
+}
+
+const partsOf = (part: string, gaps: readonly Gap[]): readonly UncheckedPart[] => [
+  ...new Map(gaps.map((gap) => [gap.reason, { part, ...gap }])).values(),
+];
+
+async function outcomeOf(
+  listed: Listed,
+  names: Names,
+  context: HelmfileContext,
+  by: ManifestReadOptions,
+): Promise<Outcome> {
+  const { file } = listed;
+  const covered: string[] = [];
+  try {
+    if ('failure' in listed) throw listed.failure;
+    if ('gaps' in listed) return { unchecked: partsOf(names.part, listed.gaps) };
+    const plan = await planRelease(listed.release, file, context, (path) => covered.push(path));
+    const stream = await renderPlan(plan, by);
+    const rendered = asRelease(stream, plan, names, file);
+    const manifests =
+      plan.kind === 'kustomize' ? (stream.source.origins ?? []).map((origin) => origin.file) : [];
+    return {
+      direct: { folder: file, kind: 'charts', rendered: [rendered], refusals: [] },
+      covered: [...covered, ...plan.patchFiles, ...manifests],
+    };
+  } catch (error) {
+    const at = listed.entry?.at() ?? { file, line: 1, column: 1 };
+    const cause = 'release' in listed ? explainedBy(listed.release.gaps, error) : error;
+    const refusal = cause instanceof GapError ? asError(cause.gap) : placed(refusalOf(cause), at);
+    if (!by.mayLack || !(cause instanceof GapError || refusal.code === 'RENDER_REMOTE'))
+      return { direct: { folder: file, kind: 'charts', rendered: [], refusals: [refusal] }, covered };
+    const { message: reason, hint, location = at } = refusal;
+    return {
+      unchecked: [{ part: names.part, reason, location, ...(hint ? { remedy: hint } : {}) }],
+      covered,
+    };
+  }
+}
+
+/** A record and `render` need objects, so a release without any is an error for them. */
+const asError = ({ reason, remedy, location }: Gap): EngineError =>
+  new EngineError('RENDER_SOURCE', reason, {
+    ...(remedy ? { hint: remedy } : {}),
+    ...(location ? { location } : {}),
+  });
+
+/** A chart may require a value that is not known. A check that signs nothing then gives it a marker. */
+async function renderPlan(
+  plan: ReleasePlan,
+  { renderer, mayLack }: ManifestReadOptions,
+): Promise<RenderedStream> {
+  try {
+    if (plan.kind === 'kustomize') return await renderer.kustomize(plan.source);
+    const source = { ...plan.source, ...(mayLack ? { mayLack } : {}) };
+    return await renderer.chart(source).catch((error: unknown) => {
+      if (!mayLack || plan.gaps.length === 0 || refusalOf(error).code !== 'RENDER_FAILED') throw error;
+      return renderer.chart({ ...source, job: { ...source.job, values: plan.marked } });
+    });
+  } catch (error) {
+    throw explainedBy(plan.gaps, error);
+  }
+}
+
+function asRelease(
+  stream: RenderedStream,
+  { gaps }: ReleasePlan,
+  { part, label }: Names,
+  file: string,
+): RenderedStream {
+  const { source } = delivered(stream, [{ object: label, stream: { name: file, bytes: new Uint8Array() } }]);
+  const unchecked = [...partsOf(part, gaps), ...(stream.unchecked ?? []).map((one) => ({ ...one, part }))];
+  return { ...stream, source: { ...source, name: part }, ...(unchecked.length === 0 ? {} : { unchecked }) };
+}
