@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders charts and Kustomize folders into YAML streams, which are then read like files.
 //
-// - `render` controls the steps. `recognise` tells whether a path is a chart, a Kustomize folder or plain files.
-// - `folder`, `collect` and `dependencies` read the files, within limits (`aliases`) and inside one root folder (`root`). `text` decodes
-//   values files.
+// - `render` is the renderer, `source` has its types, and `recognise` tells whether a path is a chart, a Kustomize folder or plain files.
+// - `chart` renders a chart with its `dependencies/`, and `kustomize/` builds a Kustomize folder. `run` has the steps that they share.
+// - `remote` describes what they refer to elsewhere, `ranges` reads ranges of versions, and `foreign` names fetched content in reports.
+// - `folder` reads the files, within limits (`aliases`) and inside one root folder (`root`). `text` decodes values files.
 // - `program` encodes requests to the Go program `render`, which contains Helm's engine and Kustomize's API.
-// - `thread` and `render_worker` run that program in a separate thread, with a deadline and a memory limit (`memory`).
+// - `thread` and `render_worker` run that program in a pool of threads, with a deadline and a memory limit (`memory`).
+//   `cache` keeps its answers.
 // - `failure/` turns messages of Helm and Kustomize into errors with a code, a location and a hint.
-// - `stable` finds objects that differ in each rendering, and `steady` the templates that cannot. `placeholders` marks the values that
-//   a set leaves open.
+// - `stable` finds objects that differ in each rendering. `placeholders` marks the values that a set leaves open.
 // - `trace/` finds the line of a template or values file behind a finding.
 // - `unseen/` warns about objects that a rendering does not show.
+// - `template` runs plain Go templates, and `helmfile/` reads the releases of helmfiles with it.
 // - `gitops/` reads sources of Flux and Argo CD, and `after/` changes the rendered objects as Flux does.
 // `planGitOps` and `planEach` say how to render such sources. `withUnstable` reports objects that differ in each rendering, and
 // `refuseUnstable` refuses to record them. `rootOf` is the folder whose files a rendering may read.
 
+export type { CacheSettings } from './cache.ts';
 export type { GitOpsOptions, Plan } from './gitops/context.ts';
-export { planEach, planGitOps, type SourcePlans } from './gitops/plan.ts';
+export { applicationsOf, partOf, planEach, planGitOps, withApplications } from './gitops/plan.ts';
+export { renderPlan, uncheckedBy } from './gitops/run.ts';
 export type { ValueStep } from './program.ts';
 export {
   type ChartSource,

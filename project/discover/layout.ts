@@ -8,7 +8,7 @@ import { type Kustomization, readKustomization } from './references.ts';
 
 /** How the files of a folder belong together. All paths begin like those of the files. */
 export interface Layout {
-  /** Folders of charts. A chart inside the `charts` folder of another one belongs to that. */
+  /** Folders of charts. A chart inside the `charts` folder of another one belongs to that, and one in `helmCharts` to its overlay. */
   readonly charts: readonly string[];
   /** The outermost Kustomize folders: those that no other one uses. */
   readonly overlays: readonly string[];
@@ -37,8 +37,12 @@ export function layoutOf(files: readonly string[], reader: YamlReader): Layout {
   const rendered = new Set([...reached].flatMap((folder) => usesOf(kustomized.get(folder))));
   // `parts` are the patches, values and generator inputs of a kustomization, as opposed to its resources.
   const parts = new Set([...kustomized.values()].flatMap((one) => one.parts));
+  // A component means something only in the overlay or Flux Kustomization that adds it, and so do the files that it lists.
+  for (const folder of ofComponents(kustomized))
+    for (const path of usesOf(kustomized.get(folder))) parts.add(path);
+  const inflated = new Set([...reached].flatMap((folder) => kustomized.get(folder)?.charts ?? []));
   return {
-    charts,
+    charts: charts.filter((chart) => !inflated.has(chart)),
     overlays,
     ownerOf: (file) => {
       if (KUSTOMIZATION.has(basename(file))) return { isRendered: reached.has(dirname(file)) };
@@ -58,9 +62,18 @@ function outermostOf(kustomized: ReadonlyMap<string, Kustomization>): readonly s
   );
   const whole = [...kustomized].filter(([, { isComponent }]) => !isComponent).map(([folder]) => folder);
   const overlays = whole.filter((folder) => !used.has(folder));
-  for (const folder of whole) if (!reachedFrom(overlays, kustomized).has(folder)) overlays.push(folder);
+  const added = ofComponents(kustomized);
+  for (const folder of whole.filter((one) => !added.has(one)))
+    if (!reachedFrom(overlays, kustomized).has(folder)) overlays.push(folder);
   return overlays;
 }
+
+/** The folders of components, and the Kustomize folders that they use. */
+const ofComponents = (kustomized: ReadonlyMap<string, Kustomization>): ReadonlySet<string> =>
+  reachedFrom(
+    [...kustomized].filter(([, { isComponent }]) => isComponent).map(([folder]) => folder),
+    kustomized,
+  );
 
 /** The Kustomize folders that are built with the overlays. */
 function reachedFrom(

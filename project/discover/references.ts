@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../engine/index.ts';
 import { fieldOf, isObject, type JsonValue, readDocuments, textField } from '../../engine/manifest/index.ts';
+import { SpecNode } from '../../engine/render/gitops/spec.ts';
+import { chartFoldersIn } from '../../engine/render/kustomize/chart_entries.ts';
 import { KUSTOMIZATIONS } from '../../engine/render/recognise.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readSource } from '../files/read.ts';
@@ -16,6 +18,8 @@ export interface Kustomization {
   readonly resources: readonly string[];
   /** Other files that it reads: patches, values and contents. They hold no objects of their own. */
   readonly parts: readonly string[];
+  /** The folders of the charts that it renders. */
+  readonly charts: readonly string[];
 }
 
 const OF_RESOURCES = ['resources', 'bases', 'components', 'crds'] as const;
@@ -29,7 +33,8 @@ const OF_PARTS = [
 /** Reads the kustomization of a folder. An unreadable one refers to nothing here; rendering it reports the error. */
 export function readKustomization(folder: string, reader: YamlReader): Kustomization {
   const file = KUSTOMIZATIONS.map((name) => join(folder, name)).find((path) => existsSync(path));
-  const value = file === undefined ? null : contentOf(file, reader);
+  const fields = file === undefined ? undefined : unlessInvalid(() => fieldsOf(file, reader));
+  const value = fields?.value ?? null;
   const pathsOf = (keys: readonly string[]): readonly string[] => {
     const texts = keys.flatMap((key) => [...textsIn(fieldOf(value, key) ?? null)]);
     const paths = texts.flatMap(pathsIn).map((name) => join(folder, name.replace(/\/+$/, '')));
@@ -39,14 +44,21 @@ export function readKustomization(folder: string, reader: YamlReader): Kustomiza
     isComponent: textField(value, 'kind') === 'Component',
     resources: pathsOf(OF_RESOURCES),
     parts: pathsOf(OF_PARTS),
+    charts: (unlessInvalid(() => fields && chartFoldersIn(fields)) ?? []).map((path) => join(folder, path)),
   };
 }
 
-function contentOf(file: string, reader: YamlReader): JsonValue {
+function fieldsOf(file: string, reader: YamlReader): SpecNode | undefined {
+  const source = readSource(file);
+  const [document] = readDocuments([source], reader);
+  return document && new SpecNode(document, source, document.value, '');
+}
+
+function unlessInvalid<T>(read: () => T): T | undefined {
   try {
-    return readDocuments([readSource(file)], reader)[0]?.value ?? null;
+    return read();
   } catch (error) {
-    if (error instanceof EngineError && error.code.startsWith('INPUT_')) return null;
+    if (error instanceof EngineError && /^(?:INPUT|RENDER)_/.test(error.code)) return undefined;
     throw error;
   }
 }

@@ -21,7 +21,7 @@ const KINDS: readonly KnownFailure[] = [
   {
     pattern: /missing in charts\//,
     code: 'RENDER_REMOTE',
-    hint: 'nothing is downloaded: run helm dependency build, and keep the charts/ folder of the chart',
+    hint: 'add --fetch, or run helm dependency build',
   },
   {
     pattern: /charts are not installable/,
@@ -29,17 +29,40 @@ const KINDS: readonly KnownFailure[] = [
     hint: 'a library chart cannot be rendered alone: pass a chart that depends on it',
   },
   {
-    pattern: /\bgit|https?:\/\/|URL/,
+    // The messages of a download, not those that only quote a URL or a folder such as `gitops`.
+    pattern: /'git' program|exec: "git"|URL is a git|(?:Get|fetch|loading) ["']?https?:\/\//,
     code: 'RENDER_REMOTE',
-    hint: 'nothing is downloaded: copy the remote files into a folder of the repository, and refer to that folder',
+    hint: 'a URL in this place is not fetched: copy the remote files into a folder of the repository, and refer to that folder',
   },
 ];
+
+/** Hints for messages of Helm alone. A template that needs an API says so in words of its own, which name the API or a CRD. */
+const HELM_KINDS: readonly KnownFailure[] = [
+  ...KINDS,
+  {
+    pattern:
+      /^execution error at \([^)]*\): .*(?:\bCRDs?\b|CustomResourceDefinition|api-?versions|\.(?:io|com|dev|sh)\/v\d)/is,
+    code: 'RENDER_FAILED',
+    hint: 'if the chart needs an API of your cluster, list it under "apiVersions" of the environment, or pass --api-versions',
+  },
+];
+
+/** The hint for a file outside the folder of its kustomization. */
+export const OUTSIDE_HINT =
+  'move the file into that folder; Flux allows it, and Argo CD with --load-restrictor LoadRestrictionsNone in argocd-cm: check the whole repository, which has their settings';
+
+const PLUGIN = /(?<![\w/.-])(?:plugins?|exec|container)(?![\w/.-])/;
+
+/** Whether a message of Kustomize is about a plugin, which is a program. */
+export const isPluginFailure = (message: string): boolean =>
+  /external plugins disabled|unable to find plugin root/.test(message);
 
 /** Hints for messages of Kustomize alone: in a message of Helm, such words may come from a template. */
 const KUSTOMIZE_KINDS: readonly KnownFailure[] = [
   ...KINDS,
+  { pattern: /is not in or below/, code: 'RENDER_FAILED', hint: OUTSIDE_HINT },
   {
-    pattern: /plugin|\bexec\b|\bcontainer\b/,
+    pattern: PLUGIN,
     code: 'RENDER_FAILED',
     hint: 'plugins are not run: commit the files that the plugin generates, and list them as resources',
   },
@@ -62,7 +85,7 @@ export const withMissingChartsHint = (failure: EngineError, missing: readonly st
     : new EngineError(failure.code, failure.message, {
         problems: failure.problems,
         ...(failure.location === undefined ? {} : { location: failure.location }),
-        hint: `the chart needs ${missing.join(', ')}, missing in charts/: run helm dependency build and check again`,
+        hint: `the chart needs ${missing.join(', ')}, missing in charts/: add --fetch, or run helm dependency build`,
       });
 
 /**
@@ -73,7 +96,7 @@ export function renderFailure(
   path: string,
   message: string,
   toUserPath: ToUserPath,
-  kinds = KINDS,
+  kinds = HELM_KINDS,
 ): EngineError {
   const [first = '', ...more] = message
     .split('\n')

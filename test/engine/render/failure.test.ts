@@ -63,7 +63,7 @@ describe('the report of a Kustomize failure', () => {
     expect(said).toEqual({
       code: 'RENDER_REMOTE',
       location: { file: file.name, line: 1, column: 1 },
-      hint: 'nothing is downloaded: copy the remote files into a folder of the repository, and refer to that folder',
+      hint: 'a URL in this place is not fetched: copy the remote files into a folder of the repository, and refer to that folder',
       problems: [],
     });
     const { message: told } = kustomizeFailure({ path: 'shop', file }, message, (named) => named);
@@ -86,7 +86,7 @@ describe('a failure of Helm', () => {
       code: 'RENDER_FAILED',
       message: failure.message,
       location: { file: 'web/templates/a.yaml', line: 2, column: 4 },
-      hint: 'the chart needs base, missing in charts/: run helm dependency build and check again',
+      hint: 'the chart needs base, missing in charts/: add --fetch, or run helm dependency build',
     });
   });
 });

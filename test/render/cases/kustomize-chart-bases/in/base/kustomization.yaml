@@ -1,0 +1,2 @@
+helmCharts:
+  - {name: web, releaseName: web}

@@ -1,0 +1,2 @@
+namespace: east
+resources: [../base]

@@ -1,0 +1,4 @@
+resources: [east, west]
+namePrefix: shop-
+labels:
+  - pairs: {team: shop}

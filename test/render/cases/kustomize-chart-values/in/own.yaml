@@ -1,0 +1,3 @@
+size: 2
+answer: yes
+map: {b: 3, c: 4}
