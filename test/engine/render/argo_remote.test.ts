@@ -5,6 +5,7 @@ import { writeArchive } from '../../../engine/archive/index.ts';
 import { readDocuments } from '../../../engine/manifest/index.ts';
 import type { GitOpsOptions } from '../../../engine/render/gitops/context.ts';
 import { planEach } from '../../../engine/render/gitops/plan.ts';
+import { STAND_IN } from '../../../engine/render/gitops/unknown.ts';
 import { type FindRemote, findNothing, type Remote } from '../../../engine/render/remote.ts';
 import { frame, makePlace } from './place.ts';
 import { application } from './plans.ts';
@@ -45,8 +46,8 @@ const findAll: FindRemote = ({ kind }) => ({
 });
 
 /** The remotes that the sources ask for, and what is planned for them. */
-function planned(sources: readonly string[], more: Partial<GitOpsOptions> = {}) {
-  const text = application('null', 'shop', `  sources: [${sources.join(', ')}]\n`);
+function planned(sources: readonly string[], more: Partial<GitOpsOptions> = {}, spec = '') {
+  const text = application('null', 'shop', `  sources: [${sources.join(', ')}]\n${spec}`);
   const file = { name: 'app.yaml', bytes: Buffer.from(text) };
   const asked = new Map<string, Remote>();
   const all = planEach(file, readDocuments([file], frame.yaml), {
@@ -153,6 +154,26 @@ describe('values files', () => {
     expect(planned([`{repoURL: "${OTHER}", path: web, helm: {valueFiles: [${file}]}}`])).toMatchObject(
       result,
     );
+  });
+});
+
+describe('a check that signs nothing', () => {
+  const search = { mayLack: true, isFetched: false };
+
+  it('renders with a stand-in for the commit', () => {
+    const source = chart('{parameters: [{name: a, value: $ARGOCD_APP_REVISION}]}');
+    expect(planned([source], { search }).values).toEqual([`a=${STAND_IN}`]);
+  });
+
+  it('only warns about fields that keep their value in the cluster', () => {
+    const more =
+      '  syncPolicy: {syncOptions: [RespectIgnoreDifferences=true]}\n  ignoreDifferences: [{jsonPointers: [/data]}]\n';
+    expect(planned([chart()], { search }, more).plans).toMatchObject([
+      { warnings: [expect.stringContaining('keep their values from the cluster')] },
+    ]);
+    expect(planned([chart()], {}, more).refusals).toEqual([
+      expect.stringContaining('keeps the value of "/data"'),
+    ]);
   });
 });
 

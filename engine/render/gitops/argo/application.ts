@@ -7,8 +7,9 @@ import type { GitOpsContext, Plan } from '../context.ts';
 import { ignoredFieldWarnings } from '../ignored_fields.ts';
 import { uncheckedBy } from '../run.ts';
 import type { SpecNode, UnsupportedFields } from '../spec.ts';
+import { STAND_IN } from '../unknown.ts';
 import { directoryPlan } from './directory.ts';
-import { eachOf, type Outcomes } from './each.ts';
+import { allOf, eachOf, type Outcomes } from './each.ts';
 import type { BuildEnvironment } from './environment.ts';
 import { chartPlan } from './helm.ts';
 import { editOf } from './kustomize.ts';
@@ -18,6 +19,10 @@ import { foreignAt, isFile, type Repository, stated } from './repository.ts';
 import { mayLoadOutside } from './settings.ts';
 import { type ApplicationSources, openSources } from './sources.ts';
 
+/** A check that signs nothing renders with a stand-in for the commit. */
+const UNKNOWN_COMMIT: BuildEnvironment = Object.fromEntries(
+  ['', '_SHORT', '_SHORT_8'].map((suffix) => [`ARGOCD_APP_REVISION${suffix}`, STAND_IN]),
+);
 const IGNORED = ['project', 'info', 'revisionHistoryLimit'];
 const HYDRATED: UnsupportedFields = {
   sourceHydrator: [
@@ -46,6 +51,7 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
   const sources = several.length > 0 ? several : [spec.at('source')];
   const [name, namespace] = ['name', 'namespace'].map((key) => application.at('metadata').at(key));
   const own: ApplicationName = { name: name?.requiredText() ?? '', namespace: namespace?.text() };
+  const mayLack = context.search?.mayLack === true;
   const settings: ApplicationSettings = {
     application: own,
     namespace: stated(spec.at('destination').at('namespace')) ?? 'default',
@@ -53,11 +59,12 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
     environment: {
       // For an Application outside Argo CD's default namespaces, this name depends on where Argo CD is installed.
       ...(isBesideArgo(own) ? { ARGOCD_APP_NAME: own.name } : {}),
+      ...(mayLack && UNKNOWN_COMMIT),
       ARGOCD_APP_NAMESPACE: spec.at('destination').at('namespace').text() ?? '',
       ARGOCD_APP_PROJECT_NAME: spec.at('project').text() ?? 'default',
     },
   };
-  const kept = ignoreDifferencesWarnings(spec);
+  const kept = ignoreDifferencesWarnings(spec, mayLack);
   const { results, refusals } = eachOf(sources, (source) => sourcePlan(source, settings));
   const warnings = [...kept, ...settings.sources.warnings()];
   const unchecked = settings.sources.unfetched().map((error) => ({
@@ -78,19 +85,22 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
 
 /**
  * Warnings about fields that keep their value in the cluster when Argo CD syncs, which needs the option RespectIgnoreDifferences. Only
- * `replicas` and `caBundle` get a warning. Any other field is refused, because its applied value cannot be checked.
+ * `replicas` and `caBundle` get a warning. Any other field is refused, because its applied value cannot be checked. A check that signs
+ * nothing (`mayLack`) only warns: the objects are still created as they are rendered.
  */
-function ignoreDifferencesWarnings(spec: SpecNode): readonly string[] {
+function ignoreDifferencesWarnings(spec: SpecNode, mayLack: boolean): readonly string[] {
   const options = spec.at('syncPolicy').at('syncOptions').texts();
   if (!options.includes('RespectIgnoreDifferences=true')) return [];
-  return spec
-    .at('ignoreDifferences')
-    .list()
-    .flatMap((rule) => [
-      ...ignoredFieldWarnings(rule.at('jsonPointers')),
-      ...ignoredFieldWarnings(rule.at('jqPathExpressions')),
-      ...rule.at('managedFieldsManagers').list().map(refuseManager),
-    ]);
+  const outcomes = eachOf(spec.at('ignoreDifferences').list(), (rule) => [
+    ...ignoredFieldWarnings(rule.at('jsonPointers')),
+    ...ignoredFieldWarnings(rule.at('jqPathExpressions')),
+    ...rule.at('managedFieldsManagers').list().map(refuseManager),
+  ]);
+  return mayLack && outcomes.refusals.length > 0
+    ? [
+        'the fields in "ignoreDifferences" keep their values from the cluster, which Countersign does not know',
+      ]
+    : allOf(outcomes);
 }
 
 const refuseManager = (manager: SpecNode): never =>
@@ -151,7 +161,7 @@ function kustomizePlan(
   return {
     kind: 'kustomize',
     source: {
-      ...{ path, root: repository.root, edit, changedBy },
+      ...{ path, root: repository.root, edit, changedBy, cluster: repository.cluster },
       ...foreignAt(path, repository),
       ...(mayLoadOutside(repository.objects) && { isUnrestricted: true }),
     },

@@ -65,12 +65,15 @@ export async function generateApplications(
     return filled.results;
   };
   const { results, refusals } = await settled([expand()]);
-  const byText = new Map(
-    [...refusals, ...noted].map((one) => [JSON.stringify([one.location?.line, one.message]), one] as const),
+  // One cause often stops several generators or Applications. Its message then differs only in the field that it begins with.
+  const inOrder = [...refusals, ...noted].sort((a, b) => (a.location?.line ?? 0) - (b.location?.line ?? 0));
+  const byCause = Map.groupBy(
+    inOrder,
+    ({ message, hint }) => `${message.replace(/^"spec\.[^"]*"/, '')} ${hint}`,
   );
   return {
     results: results.map((application) => documentOf(application, set)),
-    refusals: [...byText.values()].sort((a, b) => (a.location?.line ?? 0) - (b.location?.line ?? 0)),
+    refusals: [...byCause.values()].flatMap((same) => same.slice(0, 1)),
   };
 }
 

@@ -50,7 +50,7 @@ function matchesNames(parts: readonly (Glob | '**')[], names: readonly string[])
   const ends = parts.reduce<readonly number[]>(
     (starts, part) =>
       part === '**'
-        ? [...names.keys(), names.length].filter((at) => at >= Math.min(...starts))
+        ? [...names.keys(), names.length].filter((at) => at >= (starts[0] ?? Infinity))
         : starts.filter((at) => at < names.length && matches(part, names[at] ?? '')).map((at) => at + 1),
     [0],
   );
