@@ -6,6 +6,7 @@ import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { type Environment, type Project, readProject } from '../engine/config/project.ts';
 import { withValuePaths } from '../engine/config/values.ts';
 import type { PolicyCache } from '../engine/policy/index.ts';
+import type { CacheSettings } from '../engine/render/index.ts';
 import type { YamlReader } from '../engine/toolchain/yaml.ts';
 import { readSource } from './files/read.ts';
 import type { Host } from './host.ts';
@@ -119,6 +120,15 @@ export function userCache(host: Omit<Host, 'now'>, installation: Installation): 
   const base = cacheFolder(host);
   if (base === undefined || !relative(resolve('.'), base).startsWith('..')) return undefined;
   return { directory: join(base, 'policies'), userId: host.userId, toolVersion: installation.toolVersion };
+}
+
+/**
+ * The cache of renderings, for a command whose result nobody signs or applies. Its folder is beside that of policies, under the same
+ * conditions.
+ */
+export function renderingCache(host: Omit<Host, 'now'>, installation: Installation): CacheSettings {
+  const policies = userCache(host, installation);
+  return { folder: policies && { ...policies, directory: join(policies.directory, '../renderings') } };
 }
 
 const below = (folder: string | undefined, path: string): string | undefined =>

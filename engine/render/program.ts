@@ -33,6 +33,10 @@ export interface HelmJob {
   readonly apiVersions?: readonly string[];
   /** Whether the stream includes the objects in `crds/`. Absent: the stream excludes them, but the cluster still gets them. */
   readonly includeCrds?: boolean;
+  /** Set to get only the files in `crds/`, without running a template. */
+  readonly onlyCrds?: true;
+  /** Limits the stream to the templates whose names end with this. */
+  readonly onlySuffix?: string;
   readonly skipTests?: boolean;
   readonly skipHooks?: boolean;
   readonly skipSchema?: boolean;
@@ -126,6 +130,8 @@ export interface RenderResponse {
   readonly warnings: readonly string[];
   /** Objects that templates tried to look up in the cluster. */
   readonly lookups: readonly string[];
+  /** What the result depends on besides the request: templates may call functions that use random numbers or the time. */
+  readonly dependsOn?: 'nothing' | 'chance' | 'clock';
   readonly stream: Uint8Array;
   /** The `sops` fields that were removed from encrypted Secrets. The program never sets this; after/encrypted.ts does. */
   readonly sops?: Source['sops'];
@@ -161,6 +167,7 @@ export function decodeResponse(bytes: Uint8Array): RenderResponse {
     origins: head.origins ?? [],
     warnings: head.warnings ?? [],
     lookups: head.lookups ?? [],
+    ...(head.dependsOn === undefined ? {} : { dependsOn: head.dependsOn }),
     stream: view.subarray(end),
   };
 }

@@ -8,6 +8,7 @@ import { workerFile } from '../../base/threads/worker.ts';
 import { MIB } from '../../base/units.ts';
 import { EngineError } from '../error.ts';
 import { openProgramThread, type ProgramFailure, type ProgramThread } from '../toolchain/thread.ts';
+import { type CacheSettings, openAnswerCache } from './cache.ts';
 import type { WorkerRequest } from './render_worker.ts';
 
 /** The time and memory that one rendering may use. */
@@ -20,6 +21,10 @@ interface RenderLimits {
 export interface PoolOptions {
   /** The folder with the built programs. */
   readonly toolchain: string;
+  /** The current time, as templates see it. */
+  readonly now: Date;
+  /** Absent: nothing is cached. It must be absent for whatever is signed or applied. */
+  readonly cache?: CacheSettings | undefined;
   readonly limits?: Partial<RenderLimits>;
   /** The cores and the memory for all threads. Absent: those of the machine. */
   readonly capacity?: Capacity;
@@ -27,10 +32,13 @@ export interface PoolOptions {
 
 /** The access of one rendering to the pool. Its requests share one deadline, which counts only the time in which they run. */
 export interface RenderThread {
-  /** Restarts the deadline, for requests that follow long after the rendering. */
-  begin(): void;
-  /** @throws {EngineError} TOOLCHAIN_FAILED | TOOLCHAIN_DIGEST | RENDER_DEADLINE | RENDER_LIMIT; other renderings go on */
-  send(request: WorkerRequest): Promise<Uint8Array>;
+  /** Runs a further rendering of the same source, after the first one has ended. */
+  readonly later: RenderPool['run'];
+  /**
+   * @param time the time that templates see
+   * @throws {EngineError} TOOLCHAIN_FAILED | TOOLCHAIN_DIGEST | RENDER_DEADLINE | RENDER_LIMIT; other renderings go on
+   */
+  send(request: Uint8Array, time: Date): Promise<Uint8Array>;
 }
 
 /** The threads that run the program `render`. A thread starts when a request finds all others busy. */
@@ -51,6 +59,7 @@ const LIMITS: RenderLimits = { deadlineMs: 60_000, maxMemoryBytes: 1024 * MIB };
 const START_MS = 300_000;
 /** While a thread runs one rendering, the main thread prepares the next. */
 const RENDERINGS_A_THREAD = 2;
+const NS_PER_MS = 1_000_000n;
 
 /** Creates the pool. No thread starts before the first request. */
 export function openRenderPool(options: PoolOptions): RenderPool {
@@ -60,6 +69,7 @@ export function openRenderPool(options: PoolOptions): RenderPool {
   const withProgram = openLender(programs);
   const inTurn = openLender(Array.from({ length: count * RENDERINGS_A_THREAD }, () => ({})));
   const passed = (): EngineError => deadlinePassed(limits);
+  const cache = options.cache && openAnswerCache(options.toolchain, options.cache);
   let closings = 0;
   let firstStart: Promise<unknown> | undefined;
 
@@ -72,42 +82,44 @@ export function openRenderPool(options: PoolOptions): RenderPool {
     await started;
   }
 
-  function openRendering(): RenderThread & { readonly refuseClosed: () => void } {
+  function openRendering(refuseClosed: () => void): RenderThread {
     let leftMs = limits.deadlineMs;
-    let begunAfter = closings;
-    const refuseClosed = (): void => {
-      if (begunAfter !== closings) throw new EngineError('TOOLCHAIN_FAILED', 'rendering was stopped');
-    };
+    const execute = (request: Uint8Array, time: Date): Promise<Uint8Array> =>
+      withProgram(async (program) => {
+        // The start of the program does not count towards the deadline of the template.
+        if (!program.isRunning()) await start(program, refuseClosed);
+        refuseClosed();
+        const startMs = performance.now();
+        const wallClock = BigInt(time.getTime()) * NS_PER_MS;
+        const response = await program.send({ request, wallClock }, { leftMs, passed });
+        leftMs = Math.max(0, leftMs - (performance.now() - startMs));
+        return response;
+      });
     return {
-      refuseClosed,
-      begin: () => {
-        leftMs = limits.deadlineMs;
-        begunAfter = closings;
-      },
-      send: (request) =>
-        withProgram(async (program) => {
-          // The start of the program does not count towards the deadline of the template.
-          if (!program.isRunning()) await start(program, refuseClosed);
-          refuseClosed();
-          const startMs = performance.now();
-          const response = await program.send(request, { leftMs, passed });
-          leftMs = Math.max(0, leftMs - (performance.now() - startMs));
-          return response;
-        }),
+      later: run,
+      send: (request, time) =>
+        cache?.answer(request, time.getTime() - options.now.getTime(), () => execute(request, time)) ??
+        execute(request, time),
     };
   }
 
+  const run: RenderPool['run'] = (rendering) => {
+    const calledAfter = closings;
+    const refuseClosed = (): void => {
+      if (calledAfter !== closings) throw new EngineError('TOOLCHAIN_FAILED', 'rendering was stopped');
+    };
+    return inTurn(async () => {
+      refuseClosed();
+      return rendering(openRendering(refuseClosed));
+    });
+  };
+
   return {
-    run: (rendering) => {
-      const thread = openRendering();
-      return inTurn(() => {
-        thread.refuseClosed();
-        return rendering(thread);
-      });
-    },
+    run,
     close: async () => {
       closings++;
       await Promise.all(programs.map((program) => program.close()));
+      cache?.trim();
     },
   };
 }

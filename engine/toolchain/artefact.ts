@@ -31,6 +31,10 @@ export function readArtefact(directory: string, name: ProgramName): Uint8Array {
   return bytes;
 }
 
+/** The digest that the module of a program must have. @throws {EngineError} as {@link readArtefact} */
+export const digestOfArtefact = (directory: string, name: ProgramName): string =>
+  parseManifest(readOwn(join(directory, `${name}.json`)), name).wasmDigest;
+
 function readOwn(path: string): Uint8Array {
   try {
     return readFileSync(path);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The minimal WASI environment of the bundled Go programs. They parse untrusted input, so they get no files, network or environment
 // variables.
-import { randomFillSync } from 'node:crypto';
+import { generateKeyPairSync, randomFillSync } from 'node:crypto';
 
 const SUCCESS = 0;
 const BAD_FILE = 8;
@@ -28,7 +28,7 @@ class ProgramExit extends Error {}
 
 /**
  * Creates the environment of one instance. It has a monotonic clock, a wall clock that the host sets (in
- * nanoseconds), random bytes for Go's hash maps, and a stderr that is kept. There are no files, sockets, environment
+ * nanoseconds), random bytes and keys, and a stderr that is kept. There are no files, sockets, environment
  * variables or arguments: all other calls of the interface return an error. So a flaw in a parser of untrusted bytes
  * has nothing to read and nowhere to send it.
  * @see https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md
@@ -47,7 +47,7 @@ export function makeSandbox(module: WebAssembly.Module, wallClock = (): bigint =
   const functions: Record<string, WebAssembly.Function> = {};
   for (const { name } of WebAssembly.Module.imports(module)) functions[name] = served[name] ?? refusal(name);
   return {
-    imports: { wasi_snapshot_preview1: functions },
+    imports: { wasi_snapshot_preview1: functions, countersign: { rsa_key: rsaKeyInto(view) } },
     attach: (given) => {
       memory = given;
     },
@@ -98,6 +98,19 @@ function serve(
     proc_exit: (code) => {
       throw new ProgramExit(`the program ended with code ${code}`);
     },
+  };
+}
+
+const RSA_BITS: ReadonlySet<number> = new Set([2048, 4096]);
+
+/** Writes a new RSA key in PEM for a template's `genCA`, which takes ten times as long in WebAssembly. Returns its length, or 0. */
+function rsaKeyInto(view: () => DataView): WebAssembly.Function {
+  return (bits, pointer, room) => {
+    if (!RSA_BITS.has(Number(bits))) return 0;
+    const { privateKey } = generateKeyPairSync('rsa', { modulusLength: Number(bits) });
+    const pem = Buffer.from(privateKey.export({ type: 'pkcs1', format: 'pem' }));
+    new Uint8Array(view().buffer, Number(pointer) >>> 0, Number(room) >>> 0).set(pem);
+    return pem.length;
   };
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and renders manifests as `check` does, for callers that have no rendering flags such as `--values`. With `mayLack`, a chart or
 // overlay that cannot be rendered does not stop the reading.
+import type { CacheSettings } from '../../engine/render/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { type EvaluatedObjects, objectsIn } from './documents.ts';
 import { type PathSearchOptions, readAll } from './paths.ts';
@@ -14,6 +15,8 @@ export interface ReadManifestsOptions
   readonly toolchain: string;
   readonly reader: YamlReader;
   readonly now: Date;
+  /** Absent for whatever is signed or verified. */
+  readonly cache?: CacheSettings;
   /** The namespace of objects that name none. */
   readonly namespace: string | undefined;
 }
@@ -23,13 +26,14 @@ export interface ReadManifestsOptions
  * empty because only flags would add Helm values here; the environment's values files still apply.
  */
 export async function withReading<T>(
-  { toolchain, reader, now, namespace, environ, isExcluded, ...options }: ReadManifestsOptions,
+  { toolchain, reader, now, cache, namespace, environ, isExcluded, ...options }: ReadManifestsOptions,
   use: (tools: { readonly looking: PathSearchOptions; readonly reading: ManifestReadOptions }) => Promise<T>,
 ): Promise<T> {
   const renderer = lazyRenderer({
     toolchain,
     yaml: reader,
     now,
+    cache,
     ...(options.find && { find: options.find }),
   });
   const settings = {

@@ -28,13 +28,13 @@ export async function withPlaces(
     documents.flatMap((one) => [one, ...(one.repeats ?? [])]).filter(({ file }) => traced.has(file)),
     ({ file }) => file,
   );
-  const findings: Finding[] = [];
-  for (const finding of decision.findings) {
-    const source = traced.get(finding.location?.file ?? '');
-    findings.push(
-      source === undefined ? finding : await placed(finding, source, objects.get(source.name) ?? []),
-    );
-  }
+  // All at once, so that each chart is rendered once for all its findings, and charts are rendered in parallel.
+  const findings = await Promise.all(
+    decision.findings.map((finding) => {
+      const source = traced.get(finding.location?.file ?? '');
+      return source === undefined ? finding : placed(finding, source, objects.get(source.name) ?? []);
+    }),
+  );
   return { ...decision, findings };
 }
 

@@ -390,6 +390,12 @@ export const SUITES: readonly Suite[] = [
     minutes: 4,
   },
   {
+    name: "WASM programs: render's own tests",
+    command: ['bash', '-c', 'cd engine/toolchain/programs/render && go test ./...'],
+    about: ['engine/toolchain/programs/render'],
+    minutes: 6,
+  },
+  {
     name: "WASM programs: rego's own tests",
     command: [
       'bash',

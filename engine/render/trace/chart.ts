@@ -15,11 +15,12 @@ import {
   type TracedValue,
   tryReadDocuments,
 } from '../../manifest/index.ts';
+import { lazily } from '../../toolchain/reply.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
 import type { RenderFile, RenderResponse } from '../program.ts';
 import { decidingActions, type OutputValue, offsetAt, templateOffset } from './decided.ts';
 import { type ChartValues, layersFor } from './layers.ts';
-import { type MarkedChart, markChart, outputsOf, type TemplateOutput } from './outputs.ts';
+import { type MarkedChart, markChart, outputsOf, type TemplateOutput, templateName } from './outputs.ts';
 import { valueRead } from './reads.ts';
 import { childOf, follow, isBranch, stepsIn } from './steps.ts';
 import { findSetting, plainLocation } from './values.ts';
@@ -28,22 +29,44 @@ import { findSetting, plainLocation } from './values.ts';
 export interface TracedChart extends ChartValues {
   /** The place of a HelmRelease's post-renderers, which patch the rendered objects. A value that they changed is traced to it. */
   readonly after?: Location;
-  /** Renders the chart with these files instead. */
-  readonly render: (parts: readonly RenderFile[]) => Promise<RenderResponse>;
+  /** Renders the chart with other files, which it gets from `parts` when its turn has come. */
+  readonly render: (parts: () => readonly RenderFile[]) => Promise<RenderResponse>;
   readonly yaml: YamlReader;
 }
 
 /**
  * Returns the function that adds two things to a finding's location: the line of the template (`sourceLine`), and the values file, flag or
- * post-renderer that set the value (`decidedBy`, `setBy`). If they cannot be found, the location stays as it is. On its first call, the
- * chart is rendered once more, with marks in its templates that tie each part of the output to its origin.
+ * post-renderer that set the value (`decidedBy`, `setBy`). If they cannot be found, the location stays as it is. The chart is rendered
+ * once more, with marks in the templates of the findings that tie each part of the output to its origin. Calls that are made together share
+ * one rendering.
  */
 export function traceChart(chart: TracedChart): Trace {
-  const marked = markChart(chart.parts);
-  let outputs: Promise<ReadonlyMap<string, TemplateOutput>> | undefined;
+  const renderings = new Map<string, Promise<MarkedRendering | undefined>>();
+  let next:
+    | { readonly names: Set<string>; readonly rendering: Promise<MarkedRendering | undefined> }
+    | undefined;
+  const renderingOf = (name: string): Promise<MarkedRendering | undefined> => {
+    const known = renderings.get(name);
+    if (known !== undefined) return known;
+    if (next === undefined) {
+      const names = new Set<string>();
+      const rendering = Promise.resolve().then(() => {
+        next = undefined;
+        return renderMarked(chart, names);
+      });
+      next = { names, rendering };
+    }
+    next.names.add(name);
+    renderings.set(name, next.rendering);
+    return next.rendering;
+  };
   return async (traced) => {
-    outputs ??= renderMarked(chart, marked);
-    const output = outputNamed(await outputs, traced.location.source ?? '', chart.path);
+    const below = posix.relative(chart.path, traced.location.source ?? '');
+    const name = templateName(below);
+    const rendering = name === '' ? undefined : await renderingOf(name);
+    if (rendering === undefined) return traced.location;
+    const { marked, outputs } = rendering;
+    const output = outputNamed(outputs, below);
     if (output === undefined) return traced.location;
     const before = chart.after && beforeChanges(output, traced, chart.yaml);
     const found = findIn(output, { ...traced, pointer: before?.pointer ?? traced.pointer }, chart.yaml);
@@ -53,28 +76,32 @@ export function traceChart(chart: TracedChart): Trace {
   };
 }
 
+interface MarkedRendering {
+  readonly marked: MarkedChart;
+  readonly outputs: ReadonlyMap<string, TemplateOutput>;
+}
+
 /** If the marked chart cannot be rendered, findings lack their template lines. That must not fail the check. */
 async function renderMarked(
   chart: TracedChart,
-  marked: MarkedChart,
-): Promise<ReadonlyMap<string, TemplateOutput>> {
+  names: ReadonlySet<string>,
+): Promise<MarkedRendering | undefined> {
+  const marked = lazily(() => markChart(chart.parts, names));
   try {
-    return outputsOf(await chart.render([...chart.parts, ...marked.parts]), marked);
+    const response = await chart.render(() => [...chart.parts, ...marked().parts]);
+    return { marked: marked(), outputs: outputsOf(response, marked()) };
   } catch (error) {
-    if (error instanceof EngineError) return new Map();
+    if (error instanceof EngineError) return undefined;
     throw error;
   }
 }
 
-/** Helm's paths begin with the name of the chart, and those of locations with its path. */
+/** Helm's paths begin with the name of the chart. */
 const outputNamed = (
   outputs: ReadonlyMap<string, TemplateOutput>,
-  source: string,
-  path: string,
-): TemplateOutput | undefined => {
-  const below = posix.relative(path, source);
-  return [...outputs].find(([name]) => name.slice(name.indexOf('/') + 1) === below)?.[1];
-};
+  below: string,
+): TemplateOutput | undefined =>
+  [...outputs].find(([name]) => name.slice(name.indexOf('/') + 1) === below)?.[1];
 
 /** Finds the value of a finding in the output of its template. `trail` has the positions of all values on the way to it. */
 function findIn(

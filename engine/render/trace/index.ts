@@ -9,6 +9,7 @@
 // - `resource` does the same for Kustomize folders: `patches` reads their patches, and `steps` finds values in them.
 // `traceChart` and `traceFolder` return the function that adds these lines to a finding. `asFolder` removes archives from a chart's paths.
 export { traceChart } from './chart.ts';
+export { SUFFIX as MARKED_SUFFIX } from './outputs.ts';
 export { asFolder } from './packed.ts';
 export type { Kustomization } from './patches.ts';
 export { traceFolder } from './resource.ts';

@@ -25,23 +25,29 @@ export interface MarkedChart {
 }
 
 const TEMPLATE = /^((?:charts\/[^/]+\/)*templates\/)(.+)$/;
-const SUFFIX = '.countersign-lines';
+const DEFINES = /\{\{-?\s*(?:define|block)\b/;
+/** The end of the names of the added templates. */
+export const SUFFIX = '.countersign-lines';
+
+/** The name of a template within its folder `templates`, which is the same in Helm's paths and in those of the chart's files. */
+export const templateName = (path: string): string => TEMPLATE.exec(path)?.[2] ?? '';
 
 /**
- * Makes two files for each template. The marked copy has a name with `_`, so Helm does not print it. A second file prints its output in
+ * Makes two files for each template with one of the `names`. The marked copy has a name with `_`, so Helm does not print it. A second file prints its output in
  * base64, because marks are not valid YAML. The templates themselves stay as they are, because other templates may include them.
  */
-export function markChart(parts: readonly RenderFile[]): MarkedChart {
+export function markChart(parts: readonly RenderFile[], names: ReadonlySet<string>): MarkedChart {
   const more: RenderFile[] = [];
   const templates: MarkedChart['templates'][number][] = [];
   const definitions: [string, Definitions extends ReadonlyMap<string, infer D> ? D : never][] = [];
   for (const { path, bytes } of parts) {
     const [, folder, name = ''] = TEMPLATE.exec(path) ?? [];
     const template = folder === undefined || name.endsWith('NOTES.txt') ? undefined : utf8OrUndefined(bytes);
-    const marked = template === undefined ? undefined : markTemplate(template);
+    const isNeeded = template !== undefined && (names.has(name) || DEFINES.test(template));
+    const marked = isNeeded ? markTemplate(template) : undefined;
     if (template === undefined || marked === undefined) continue;
     definitions.push(...marked.definitions);
-    if (basename(name).startsWith('_')) continue;
+    if (basename(name).startsWith('_') || !names.has(name)) continue;
     const copy = `${templates.length}${SUFFIX}`;
     more.push({ path: `${folder}_${copy}`, bytes: Buffer.from(marked.text) });
     more.push({ path: `${folder}${copy}`, bytes: Buffer.from(printing(copy)) });
@@ -63,7 +69,7 @@ export function outputsOf(response: RenderResponse, chart: MarkedChart): Readonl
     if (found === undefined) return [];
     const [, encoded = ''] = /^text: *(\S*)/m.exec(Buffer.from(piece.bytes).toString('latin1')) ?? [];
     const charts = [...folder.matchAll(/\/charts\/([^/]+)/g)].map(([, name = '']) => name);
-    const name = TEMPLATE.exec(found.path)?.[2] ?? '';
+    const name = templateName(found.path);
     const unmarked = unmark(Buffer.from(encoded, 'base64').toString('utf8'));
     return [[folder + name, { ...found, ...unmarked, charts }]];
   });

@@ -18,7 +18,7 @@ export const ROOT: Scope = { dot: [], variables: new Map([['$', []]]) };
 export const ELEMENT = '*';
 
 /** Quoted text in an action. */
-export const STRINGS = /"(?:\\.|[^"\\])*"|`[^`]*`|'(?:\\.|[^'\\])*'/g;
+const STRINGS = /"(?:\\.|[^"\\])*"|`[^`]*`|'(?:\\.|[^'\\])*'/g;
 const REFERENCE = /(?<![\w)\].$])(\$\w*)?((?:\.[A-Za-z_]\w*)+|\.(?!\w))?/g;
 
 /** The paths that an action reads, in their order. References whose context is not known are left out. */

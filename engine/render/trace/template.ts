@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Splits a Helm template into literal text and actions (`{{ … }}`), for tracing findings and for detecting functions that are not
-// deterministic.
+// Splits a Helm template into literal text and actions (`{{ … }}`), for tracing findings.
 
 /** Text or an action of a Go template, from `start` up to `end`. */
 export interface TemplatePart {

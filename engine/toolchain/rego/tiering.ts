@@ -10,12 +10,12 @@ const BUDGET = 2_000_000_000;
  * Runs `make`, which compiles a module, with two settings of V8:
  * - Functions are validated when they first run, not all at the start. The digest of the program was checked before.
  * - The module is never optimised. A start and one compilation end long before that pays off, and on a single core it would take half of
- *   the time.
+ *   the time. With a lower `budget`, its busiest functions are.
  *
  * A module keeps the budget that it was created with, so the modules of policies, which run a million times, are still optimised.
  */
-export function withoutOptimization<T>(make: () => T): T {
-  setFlagsFromString(`--wasm-tiering-budget=${BUDGET}`);
+export function withoutOptimization<T>(make: () => T, budget = BUDGET): T {
+  setFlagsFromString(`--wasm-tiering-budget=${budget}`);
   setFlagsFromString('--wasm-lazy-validation');
   try {
     return make();

@@ -12,7 +12,13 @@ var (
 	result   []byte
 )
 
-func init() { debug.SetGCPercent(200) }
+// ballast counts as live memory, so small requests need few collections. It is never written, so the system keeps no pages for it.
+var ballast []byte
+
+func init() {
+	debug.SetGCPercent(200)
+	ballast = make([]byte, 16<<20)
+}
 
 //go:wasmexport alloc
 func alloc(length uint32) uint32 {

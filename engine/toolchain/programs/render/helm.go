@@ -31,6 +31,8 @@ type helmJob struct {
 	KubeVersion string      `json:"kubeVersion"`
 	APIVersions []string    `json:"apiVersions"`
 	IncludeCRDs bool        `json:"includeCrds"`
+	OnlyCRDs    bool        `json:"onlyCrds"`   // prints crds/ and runs no template
+	OnlySuffix  string      `json:"onlySuffix"` // prints only the templates whose names end with it
 	SkipHooks   bool        `json:"skipHooks"`
 	SkipTests   bool        `json:"skipTests"`
 	SkipSchema  bool        `json:"skipSchema"`
@@ -121,6 +123,10 @@ func template(chrt *chart.Chart, values map[string]any, job *helmJob, asked *clu
 	if err := chartutil.ProcessDependenciesWithMerge(chrt, values); err != nil {
 		return err
 	}
+	if job.OnlyCRDs {
+		print(chrt, &helmJob{IncludeCRDs: true}, nil, nil, out)
+		return nil
+	}
 	capabilities, err := capabilitiesOf(job)
 	if err != nil {
 		return err
@@ -138,11 +144,11 @@ func template(chrt *chart.Chart, values map[string]any, job *helmJob, asked *clu
 		return err
 	}
 	for name := range files {
-		if strings.HasSuffix(name, notes) {
+		if strings.HasSuffix(name, notes) || !strings.HasSuffix(name, job.OnlySuffix) {
 			delete(files, name)
 		}
 	}
-	hooks, manifests, err := releaseutil.SortManifests(files, nil, releaseutil.InstallOrder)
+	hooks, manifests, err := sortManifests(files)
 	if err != nil {
 		return err
 	}

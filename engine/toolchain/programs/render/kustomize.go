@@ -42,7 +42,7 @@ func renderKustomize(r *request) answer {
 		return answer{Error: err.Error()}
 	}
 	out := &stream{}
-	if err := printResources(built, originsOf(files, job, built.Size()), isManaged, out); err != nil {
+	if err := printResources(built, originsOf(files, job, built), isManaged, out); err != nil {
 		return answer{Error: err.Error()}
 	}
 	return answer{Origins: out.origins, stream: out.Bytes()}
@@ -60,34 +60,6 @@ func build(files *folder, job *kustomJob) (resmap.ResMap, error) {
 		return built, err
 	}
 	return built, job.After.apply(built)
-}
-
-// originsOf builds once more with annotations that say where each resource came from. They are in no output but this;
-// where they cannot be had all resources come from the folder itself.
-func originsOf(files *folder, job *kustomJob, size int) []string {
-	origins := make([]string, size)
-	for i := range origins {
-		origins[i] = "."
-	}
-	if files.annotate(job.Path) != nil {
-		return origins
-	}
-	built, err := build(files, &kustomJob{Path: job.Path, Unrestricted: job.Unrestricted})
-	if err != nil || built.Size() != size {
-		return origins
-	}
-	for i, resource := range built.Resources() {
-		origin, err := resource.GetOrigin()
-		if err != nil || origin == nil {
-			continue
-		}
-		if origin.Path != "" {
-			origins[i] = origin.Path
-		} else if origin.ConfiguredIn != "" {
-			origins[i] = origin.ConfiguredIn
-		}
-	}
-	return origins
 }
 
 // The label managed-by has the version of the tool, which this program is not: its api cannot tell it.

@@ -14,6 +14,7 @@ import (
 	"log"
 
 	_ "countersign.dev/render/internal/args"
+	"countersign.dev/render/internal/functions"
 )
 
 // request is the head of what the client sends; the bytes of parts follow it, one after the other.
@@ -39,7 +40,9 @@ type answer struct {
 	Origins  []origin `json:"origins,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
 	Lookups  []string `json:"lookups,omitempty"` // objects that a template asked the cluster for
-	stream   []byte
+	// DependsOn tells the client whether the same request gets the same answer again.
+	DependsOn functions.Inputs `json:"dependsOn"`
+	stream    []byte
 }
 
 // origin says from which file the lines of the stream from Line (1-based) on came.
@@ -57,6 +60,7 @@ func serve(raw []byte) []byte {
 	log.SetFlags(0)
 	log.SetOutput(&said)
 	a := answerTo(raw)
+	a.DependsOn = functions.Used()
 	a.Warnings = append(a.Warnings, lines(said.Bytes())...)
 	head, err := json.Marshal(a)
 	if err != nil {

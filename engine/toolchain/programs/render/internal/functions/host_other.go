@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build !wasip1
+
+package functions
+
+func hostKey(uint32) string { return "" }
