@@ -93,6 +93,8 @@ export interface Problem {
 
 /** Optional details of an EngineError. */
 export interface EngineErrorDetail {
+  /** The part of a check that failed, such as `HelmRelease media/plex`. */
+  readonly part?: string;
   readonly location?: Location;
   readonly hint?: string;
   readonly problems?: readonly Problem[];
@@ -102,12 +104,14 @@ export interface EngineErrorDetail {
 /** The input, the policy or the Project cannot be used. A denial is a value, never an EngineError. */
 export class EngineError extends CodedError<EngineErrorCode> {
   override name = 'EngineError';
+  declare readonly part?: string;
   readonly location?: Location;
   readonly problems: readonly Problem[];
 
   constructor(code: EngineErrorCode, message: string, detail: EngineErrorDetail = {}) {
     super(code, message, detail);
     this.problems = detail.problems ?? [];
+    if (detail.part !== undefined) this.part = detail.part;
     if (detail.location !== undefined) this.location = detail.location;
   }
 }

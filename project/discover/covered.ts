@@ -26,13 +26,23 @@ export function coveredBy(
   direct: readonly Direct[],
 ): readonly string[] {
   const top = resolve(plan.source.path);
-  if (plan.kind === 'chart' || plan.source.edit?.generate !== true || isKustomized(top)) return [top];
+  if (plan.kind === 'chart') return [top];
   const files = filesOf(source);
-  const isCovered = ({ folder, rendered }: Direct): boolean =>
-    rendered.length > 0 &&
+  const components = (plan.source.edit?.components ?? []).map((one) => resolve(top, one));
+  const ofComponents = [
+    ...components,
+    ...[...files].filter((file) => components.some((one) => isAtOrBelow(file, one))),
+  ];
+  if (plan.source.edit?.generate !== true || isKustomized(top)) return [top, ...ofComponents];
+  // An overlay that cannot be built by itself may need what only Flux allows, such as files outside its folder.
+  const isCovered = ({ folder, rendered, refusals }: Direct): boolean =>
     isFoundFrom(top, resolve(folder)) &&
-    rendered.every((one) => [...filesOf(one.source)].every((file) => files.has(file)));
-  return [top, ...files, ...direct.filter(isCovered).map(({ folder }) => resolve(folder))];
+    rendered.every((one) => [...filesOf(one.source)].every((file) => files.has(file))) &&
+    (rendered.length > 0 ||
+      (refusals.length > 0 &&
+        isKustomized(folder) &&
+        [...files].some((file) => isAtOrBelow(file, resolve(folder)))));
+  return [top, ...components, ...files, ...direct.filter(isCovered).map(({ folder }) => resolve(folder))];
 }
 
 const filesOf = ({ origins = [] }: RenderedStream['source']): ReadonlySet<string> =>

@@ -3,251 +3,354 @@
 // - A GitOps source is an Application, Kustomization or HelmRelease. A plan says how to render one. Its output may hold further ones.
 // - A stream is the text of one file or rendering. The type `Source` and the field `source` of a rendering always mean a stream.
 // - `direct` lists the charts and overlays of the folder, each already rendered by itself, without the settings of any GitOps source.
-// - `mayLack` means that the checked objects may be incomplete, which only a check that signs nothing accepts. Some failures to render are
-//   then warnings. All other failures go to `unread`, as errors.
+// - Sources are rendered in rounds. Those of one round run at once, and their results are taken in a fixed order.
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
-import type { EngineError, Source } from '../../engine/index.ts';
+import { dirname, resolve } from 'node:path';
+import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
+import { EngineError, type Location, type Source } from '../../engine/index.ts';
+import { type Deliverer, type Document, readDocuments } from '../../engine/manifest/index.ts';
 import {
-  type Deliverer,
-  type Document,
-  fieldOf,
-  isObject,
-  readDocuments,
-  textField,
-} from '../../engine/manifest/index.ts';
-import {
+  applicationsOf,
   type GitOpsOptions,
   type Plan,
+  partOf,
   planEach,
   type RenderedStream,
-  type SourcePlans,
+  renderPlan,
 } from '../../engine/render/index.ts';
+import { isGitOpsSource } from '../../engine/render/recognise.ts';
+import { type Cluster, nearestTo, objectsFor, turnOf } from './clusters.ts';
 import { mayBeGitOps } from './contents.ts';
-import { coveredBy, isAtOrBelow } from './covered.ts';
+import { coveredBy } from './covered.ts';
+import {
+  type Declared,
+  errorOf,
+  isPlanningError,
+  isRenderingError,
+  placed,
+  placeOf,
+  refusalAt,
+  uncheckedOf,
+} from './outcome.ts';
 import { type Direct, delivered, named, type RenderingContext, refusalOf } from './rendering.ts';
+import { outermost, type Place, pathsOf } from './roots.ts';
 
 /** The renderings of all GitOps sources of a folder. `count` is the number of GitOps sources that gave a rendering. */
 export interface GitOpsRenderings {
   readonly rendered: readonly RenderedStream[];
   readonly warnings: readonly string[];
   readonly unread: readonly EngineError[];
+  readonly unchecked: readonly UncheckedPart[];
   /** Absolute paths of the files and folders that these renderings include, so that a check does not evaluate them twice. */
   readonly covered: ReadonlySet<string>;
   /** The plain manifests that GitOps sources apply, once for each GitOps source. The search for files may have left them out. */
   readonly files: readonly Source[];
-  /** The names of the GitOps sources whose content is in another repository or a registry. */
-  readonly elsewhere: ReadonlySet<string>;
   readonly count: number;
 }
 
-/** The state that builds up while the sources are rendered one after the other. */
+/** The state that builds up from round to round. */
 interface Work {
   readonly by: RenderingContext;
   readonly direct: readonly Direct[];
-  /** All objects of the folder, in which a GitOps source looks up those that it refers to, such as a ConfigMap with values. */
-  readonly objects: readonly Document[];
-  /**
-   * The objects met so far. The key is an object's JSON, and the value has the object's name and stream for each time that it was met. A
-   * GitOps source is rendered only the first time.
-   */
-  readonly seen: Map<string, Deliverer[]>;
-  /** The names that streams already have. */
+  readonly places: readonly Place[];
+  readonly clusters: Cluster[];
+  readonly documents: Map<Source, readonly Document[]>;
+  /** The sources that were planned, by their JSON and their plans. Clusters that get the same objects share one. */
+  readonly jobs: Map<string, Job>;
+  /** The names that streams and parts already have. */
   readonly names: Set<string>;
   readonly rendered: RenderedStream[];
   readonly warnings: string[];
   readonly unread: EngineError[];
+  readonly unchecked: UncheckedPart[];
   readonly covered: Set<string>;
   readonly files: Source[];
-  readonly elsewhere: Set<string>;
   count: number;
 }
 
-/**
- * Finds and renders all GitOps sources: first those in plain files, then those in the output of charts and overlays.
- * The order matters if GitOps source A points to an overlay that holds GitOps source B, and A patches B. The cluster gets the patched B,
- * but `direct` has the unpatched B. So A is rendered first, which marks the overlay as `covered`, and the unpatched B is skipped.
- */
+/** A GitOps source that waits for its round. `depth` counts the sources that led to it. */
+interface Pending extends Declared {
+  readonly cluster: Cluster;
+  readonly depth: number;
+  /** Set for a generated Application: the place of its ApplicationSet. */
+  readonly setAt?: Location;
+}
+
+/** The rendering of one GitOps source. */
+interface Job {
+  /** The name of the source, with each stream that holds it. The list also gains the streams that are met later. */
+  readonly deliveredBy: Deliverer[];
+  readonly place: Location;
+  /** The streams that it applies, with the place that refers to them if they were fetched. */
+  readonly applied: Pick<Declared, 'stream' | 'fetchedAt' | 'isMixed'>[];
+}
+
+/** Finds and renders all GitOps sources: the outermost ones with all that they apply, and then the outermost of the rest. */
 export async function renderSources(
   files: readonly Source[],
   direct: readonly Direct[],
   by: RenderingContext,
 ): Promise<GitOpsRenderings> {
-  const streams = [...files, ...direct.flatMap(streamsOf)];
-  const isNeeded = streams.some(mayBeGitOps);
+  const places: readonly Place[] = [
+    ...files.map((file) => ({
+      path: resolve(file.name),
+      folder: resolve(dirname(file.name)),
+      streams: [file],
+    })),
+    ...direct.map(({ folder, rendered }) => ({
+      path: resolve(folder),
+      folder: resolve(folder),
+      streams: rendered.map(({ source }) => source),
+    })),
+  ];
   const work: Work = {
-    by,
-    direct,
-    objects: isNeeded ? streams.flatMap((stream) => documentsOf(stream, by)) : [],
-    seen: new Map(),
-    names: new Set(streams.map(({ name }) => name)),
-    rendered: [],
-    warnings: [],
-    unread: [],
-    covered: new Set(),
-    files: [],
-    elsewhere: new Set(),
-    count: 0,
+    ...{ by, direct, places, clusters: [], documents: new Map(), jobs: new Map(), covered: new Set() },
+    ...{ rendered: [], warnings: [], unread: [], unchecked: [], files: [], count: 0 },
+    names: new Set(places.flatMap(({ streams }) => streams.map(({ name }) => name))),
   };
-  if (!isNeeded) return work;
-  await renderFrom(files, work);
-  for (const one of rootsFirst(files, work))
-    if (!work.covered.has(resolve(one.folder))) await renderFrom(streamsOf(one), work);
+  const sourcesAt = ({ streams }: Place): readonly Document[] =>
+    streams.flatMap((stream) => sourcesIn(stream, work));
+  const holders = places.filter((place) => sourcesAt(place).length > 0);
+  for (let left = holders; left.length > 0; ) {
+    const roots = outermost(left, (place) => sourcesAt(place).flatMap((one) => pathsOf(one, by.root)));
+    await renderRounds(
+      roots.flatMap((place) => enter(place, work)),
+      work,
+    );
+    left = left.filter((place) => !roots.includes(place) && !work.covered.has(place.path));
+  }
+  for (const file of files.filter(({ name }) => work.covered.has(resolve(name)))) noteHolder(file, work);
   return work;
 }
 
-const streamsOf = ({ rendered }: Direct): readonly Source[] => rendered.map(({ source }) => source);
-
-/** Orders the charts and overlays. First come those that no GitOps source in another folder points to. */
-function rootsFirst(files: readonly Source[], { by, direct }: Work): readonly Direct[] {
-  const pathsIn = (streams: readonly Source[]): readonly string[] =>
-    streams
-      .filter(mayBeGitOps)
-      .flatMap((stream) => documentsOf(stream, by).flatMap(pathsOf))
-      .map((path) => resolve(by.root, path));
-  const places = [
-    { folder: undefined, paths: pathsIn(files) },
-    ...direct.map((one) => ({ folder: one.folder, paths: pathsIn(streamsOf(one)) })),
-  ];
-  const isNamed = ({ folder }: Direct): boolean =>
-    places.some(
-      (place) => place.folder !== folder && place.paths.some((path) => isAtOrBelow(resolve(folder), path)),
-    );
-  const groups = Map.groupBy(direct, isNamed);
-  return [...(groups.get(false) ?? []), ...(groups.get(true) ?? [])];
+/** Starts with a place that no source applies. */
+function enter({ folder, streams }: Place, work: Work): readonly Pending[] {
+  const known = work.clusters.find((one) => one.folder === folder);
+  const cluster: Cluster = known ?? { folder, roots: new Set(), objects: new Set(), met: new Map() };
+  if (known === undefined) work.clusters.push(cluster);
+  const roots = streams.flatMap((stream) => meet({ stream }, cluster, 0, work));
+  for (const { document } of roots) cluster.roots.add(partOf(document));
+  return roots;
 }
 
-/** Renders the GitOps sources in some streams, and then those in their output. `planEach` gives each one either plans or a `refusal`. */
-async function renderFrom(streams: readonly Source[], work: Work): Promise<void> {
-  const { by, objects } = work;
-  // The list grows while it is read.
-  const open = streams.filter(mayBeGitOps);
-  for (const stream of open) {
-    const frame = { root: by.root, objects, cluster: by.cluster, yaml: by.yaml };
-    const fresh = documentsOf(stream, by).filter((document) => isFirst(document, stream, work.seen));
-    const planned = planEach(stream, fresh, frame).map((one) =>
-      one.refusal === undefined || !by.mayLack ? one : withKnownValues(one, stream, frame, work),
-    );
-    for (const { document, plans, refusal } of planned) {
-      if (refusal !== undefined) refused(document, refusal, work);
-      const done = await renderPlans(plans, document, work);
-      if (done.length > 0) work.count += 1;
-      open.push(...done.map(({ source }) => source).filter(mayBeGitOps));
-    }
+/** Adds the objects of a stream to a cluster, and returns the GitOps sources among them that are new there. */
+function meet(held: Job['applied'][number], cluster: Cluster, depth: number, work: Work): readonly Pending[] {
+  for (const document of documentsOf(held.stream, work)) cluster.objects.add(document);
+  return unmet(sourcesIn(held.stream, work), { ...held, cluster, depth });
+}
+
+function unmet(documents: readonly Document[], held: Omit<Pending, 'document'>): readonly Pending[] {
+  const { cluster } = held;
+  return documents.flatMap((document) => {
+    const holders = cluster.met.get(jsonKey(document));
+    cluster.met.set(jsonKey(document), holders ?? []);
+    hold(cluster.met.get(jsonKey(document)) ?? [], { object: nameOf(document), stream: held.stream });
+    return holders === undefined ? [{ ...held, document }] : [];
+  });
+}
+
+function hold(holders: Deliverer[], holder: Deliverer): void {
+  if (!holders.some(({ stream }) => stream === holder.stream)) holders.push(holder);
+}
+
+/** Notes that a covered file holds its sources too. Accepted findings and records name a rendering by the files that hold its source. */
+function noteHolder(stream: Source, work: Work): void {
+  for (const document of sourcesIn(stream, work))
+    for (const { met } of work.clusters)
+      hold(met.get(jsonKey(document)) ?? [], { object: nameOf(document), stream });
+}
+
+/** Renders sources, and then those in their output. */
+async function renderRounds(roots: readonly Pending[], work: Work): Promise<void> {
+  for (let open = roots; open.length > 0; ) {
+    const turns = Map.groupBy(open, ({ document, cluster }) => turnOf(document, cluster));
+    const now = new Set(turns.get(Math.min(...turns.keys())));
+    open = [...open.filter((one) => !now.has(one)), ...(await renderRound([...now], work))];
   }
 }
 
-/** The folders that an Application or a Flux Kustomization names. */
-function pathsOf({ value }: Document): readonly string[] {
-  const spec = fieldOf(value, 'spec');
-  const sources = fieldOf(spec, 'sources');
-  const all = [spec, fieldOf(spec, 'source'), ...(Array.isArray(sources) ? sources : [])];
-  return all.flatMap((one) => textField(one, 'path') ?? []).map((path) => path.replace(/^\/+/, ''));
+async function renderRound(round: readonly Pending[], work: Work): Promise<readonly Pending[]> {
+  const loose = work.places
+    .filter(({ path }) => !work.covered.has(path))
+    .flatMap(({ streams }) => streams.flatMap((stream) => documentsOf(stream, work)));
+  const objects = new Map(
+    [...new Set(round.map(({ cluster }) => cluster))].map((one) => [
+      one,
+      objectsFor(one, work.clusters, loose),
+    ]),
+  );
+  const planned = await Promise.all(round.map((one) => plan(one, objects.get(one.cluster) ?? [], work.by)));
+  const jobs = planned.map((one) => jobOf(one, work));
+  const results = await Promise.all(
+    jobs.map(({ source, isNew }) =>
+      Promise.all(isNew ? source.plans.map((one) => run(one, source, work.by)) : []),
+    ),
+  );
+  return jobs.flatMap(({ source, job, isNew }, index) => {
+    if (isNew) take(source, results[index] ?? [], job, work);
+    const { stream, fetchedAt, cluster, depth, place, generated = [] } = source;
+    return [
+      ...job.applied.flatMap((held) => meet(held, cluster, depth + 1, work)),
+      ...unmet(generated, { stream, cluster, depth, setAt: place, ...(fetchedAt && { fetchedAt }) }),
+    ];
+  });
 }
 
-/**
- * Plans a HelmRelease again without `valuesFrom`, whose Secret or ConfigMap may exist only in the cluster. The remaining values say more
- * about what will run than the defaults of the chart.
- */
-function withKnownValues(
-  refused: SourcePlans,
-  stream: Source,
-  frame: GitOpsOptions,
-  { warnings }: Work,
-): SourcePlans {
-  const { document } = refused;
-  const spec = fieldOf(document.value, 'spec');
-  if (!isObject(document.value) || !isObject(spec) || fieldOf(spec, 'valuesFrom') === undefined)
-    return refused;
-  const { valuesFrom: _unknown, ...known } = spec;
-  const [again] = planEach(stream, [{ ...document, value: { ...document.value, spec: known } }], frame);
-  if (again === undefined || again.refusal !== undefined) return refused;
-  warnings.push(`${nameOf(document)} is rendered without "valuesFrom": ${refused.refusal?.message ?? ''}`);
-  return { ...again, document };
+/** A source with its plans, and the reasons why it lacks some or all. */
+interface Planned extends Pending {
+  readonly place: Location;
+  readonly plans: readonly Plan[];
+  readonly refusals: readonly EngineError[];
+  /** The Applications of an ApplicationSet. */
+  readonly generated?: readonly Document[];
 }
 
-/**
- * Notes why a GitOps source is not rendered: its content is in another repository (`elsewhere`), an error (`unread`), or a warning. A
- * missing file is always an error if the source's folder is in this repository.
- */
-function refused(document: Document, refusal: EngineError, { by, elsewhere, unread, warnings }: Work): void {
-  const isHere = pathsOf(document).some((path) => existsSync(resolve(by.root, path)));
-  const isMissing = refusal.code === 'INPUT_UNREADABLE';
-  if (refusal.code === 'RENDER_REMOTE' || (isMissing && !isHere)) elsewhere.add(nameOf(document));
-  else if (isMissing || !by.mayLack) unread.push(refusal);
-  else warnings.push(`${nameOf(document)} is not rendered: ${refusal.message}`);
+async function plan(source: Pending, objects: readonly Document[], by: RenderingContext): Promise<Planned> {
+  const { document, stream, cluster, depth, fetchedAt } = source;
+  const place = source.setAt ?? (await placeOf(source));
+  const refusal = refusalAt(source, depth);
+  if (refusal !== undefined) return { ...source, place, plans: [], refusals: [refusal] };
+  const options: GitOpsOptions = {
+    ...{ root: by.root, objects, cluster: by.cluster, yaml: by.yaml },
+    find: (remote) => by.find(remote, place),
+    generators: by.environment?.generators,
+    nearest: nearestTo(document, cluster),
+    search: { mayLack: by.mayLack, isFetched: fetchedAt !== undefined },
+    ...(by.isHere && { isHere: by.isHere }),
+  };
+  const planned = planEach(stream, [document], options);
+  const set = await applicationsOf(document, stream, options, by.renderer);
+  return {
+    ...source,
+    place,
+    plans: planned.flatMap(({ plans }) => plans),
+    refusals: [...planned.flatMap(({ refusal }) => refusal ?? []), ...set.refusals],
+    generated: set.results,
+  };
 }
 
-/**
- * Runs the plans of one GitOps source, and returns their renderings. A `files` plan names plain manifests, which need no rendering. Each
- * result gets `deliveredBy`: the name of this GitOps source, with each stream that holds it. That list is shared with `seen`, so it also
- * gains the streams that are met later.
- */
-async function renderPlans(
-  plans: readonly Plan[],
-  document: Document,
-  work: Work,
-): Promise<readonly RenderedStream[]> {
-  const name = nameOf(document);
-  const deliveredBy = work.seen.get(jsonKey(document)) ?? [];
-  const done: RenderedStream[] = [];
-  for (const plan of plans)
-    try {
-      if (plan.kind === 'files') {
-        work.files.push(...plan.sources.map((source) => ({ ...source, deliveredBy })));
-        continue;
-      }
-      const rendered = delivered(await renderPlan(plan, work.by), deliveredBy);
-      done.push(distinct(rendered, name, work.names));
-      work.warnings.push(...(plan.warnings ?? []));
-      for (const path of coveredBy(plan, rendered, work.direct)) work.covered.add(path);
-    } catch (error) {
-      const refusal = refusalOf(error);
-      // A Kustomize folder can still be evaluated without the source's patches. A chart without the source's values would give other
-      // objects.
-      if (!work.by.mayLack || plan.kind === 'chart') work.unread.push(refusal);
-      else work.warnings.push(`${name} is not rendered as it says: ${refusal.message}`);
-    }
-  work.rendered.push(...done);
-  return done;
+/** Finds the job of a source. It is new unless another cluster has the same source with the same plans. */
+function jobOf(source: Planned, { jobs }: Work): { source: Planned; job: Job; isNew: boolean } {
+  const { document, cluster, place, plans, refusals } = source;
+  const key = JSON.stringify([
+    jsonKey(document),
+    plans.map(settingsOf),
+    refusals.map(({ message }) => message),
+  ]);
+  const known = jobs.get(key);
+  const job = known ?? { deliveredBy: [], place, applied: [] };
+  jobs.set(key, job);
+  for (const holder of cluster.met.get(jsonKey(document)) ?? []) hold(job.deliveredBy, holder);
+  cluster.met.set(jsonKey(document), job.deliveredBy);
+  return { source, job, isNew: known === undefined };
 }
 
-const renderPlan = (
+/** The parts of a plan that depend on other objects than the source itself. */
+function settingsOf(plan: Plan): unknown {
+  if (plan.kind === 'files') return plan.sources.map(({ name }) => name);
+  const own = plan.kind === 'chart' ? [plan.source.job, plan.source.defaults?.path] : plan.source.after;
+  return [plan.source.path, own, plan.selection, plan.unknown, plan.unchecked?.map(({ reason }) => reason)];
+}
+
+type Result = RenderedStream | EngineError | undefined;
+
+async function run(plan: Plan, source: Planned, by: RenderingContext): Promise<Result> {
+  if (plan.kind === 'files') return undefined;
+  const { foreign } = plan.source;
+  const at = foreign && { foreign: { ...foreign, at: placed(foreign.at, source, source.place) } };
+  const own: typeof plan =
+    plan.kind === 'chart'
+      ? { ...plan, source: { ...plan.source, ...at } }
+      : { ...plan, source: { ...plan.source, ...at } };
+  return renderPlan(own, by).catch(refusalOf);
+}
+
+/** Takes the results of one source, which has one for each plan. */
+function take(source: Planned, results: readonly Result[], job: Job, work: Work): void {
+  const { document, place } = source;
+  const { mayLack, root } = work.by;
+  const part = unique(work.names, (number) => `${partOf(document)}${number}`);
+  const note = (one: UncheckedPart | EngineError, isError = false): void => {
+    if (isError && one instanceof EngineError) work.unread.push(errorOf(one, part, source, place));
+    else work.unchecked.push(uncheckedOf(one, part, source, place));
+  };
+  const isHere = source.fetchedAt === undefined && pathsOf(document, root).some((path) => existsSync(path));
+  for (const refusal of source.refusals) note(refusal, isPlanningError(refusal, isHere, mayLack));
+  const before = work.rendered.length;
+  for (const [index, plan] of source.plans.entries()) {
+    const result = results[index];
+    const unchecked = [
+      ...(plan.unchecked ?? []),
+      ...(result instanceof EngineError ? [] : (result?.unchecked ?? [])),
+    ];
+    const failed = result instanceof EngineError ? [] : (result?.unread ?? []);
+    for (const one of unchecked) note(one);
+    // The folder is not evaluated by itself any more, so an entry that fails must be an error here.
+    for (const one of failed) note(one, !isForeign(plan) || isRenderingError(one, plan, mayLack));
+    if (plan.kind === 'files') takeFiles(plan.sources, source, job, work);
+    else if (result instanceof EngineError) {
+      note(result, isRenderingError(result, plan, mayLack));
+      // Its defaults are not what is deployed, and would only repeat the error.
+      if (plan.kind === 'chart') work.covered.add(resolve(plan.source.path));
+    } else if (result !== undefined)
+      takeRendering(plan, result, { source, job, isPartial: unchecked.length + failed.length > 0 }, work);
+  }
+  if (work.rendered.length > before) work.count += 1;
+}
+
+/** Takes plain manifests, which need no rendering. The search has found those of the repository, with the GitOps sources in them. */
+function takeFiles(files: readonly Source[], { place }: Planned, job: Job, work: Work): void {
+  const { deliveredBy } = job;
+  const applied = files.map((file) => ({ ...file, deliveredBy }));
+  work.files.push(...applied);
+  for (const stream of applied.filter(({ name }) => !existsSync(name)))
+    job.applied.push({ stream, fetchedAt: place });
+}
+
+function takeRendering(
   plan: Exclude<Plan, { kind: 'files' }>,
-  { renderer, mayLack }: RenderingContext,
-): Promise<RenderedStream> =>
-  plan.kind === 'chart'
-    ? renderer.chart({ ...plan.source, ...(mayLack ? { mayLack } : {}) })
-    : renderer.kustomize(plan.source);
+  { unchecked: _noted, unread: _reported, ...result }: RenderedStream,
+  { source, job, isPartial }: { source: Planned; job: Job; isPartial: boolean },
+  work: Work,
+): void {
+  const label = (number: string): string => `${nameOf(source.document)}${number}`;
+  const whole = delivered(result, job.deliveredBy);
+  const name = unique(work.names, (number) => named(whole, label(number)).source.name);
+  const rendered = { ...whole, source: { ...whole.source, name, ...(isPartial && { isPartial }) } };
+  work.rendered.push(rendered);
+  work.warnings.push(...(plan.warnings ?? []));
+  const isFetched = isForeign(plan);
+  const isMixed = !isFetched && (plan.source.included ?? []).some(({ foreign }) => foreign !== undefined);
+  job.applied.push({ stream: rendered.source, ...(isFetched && { fetchedAt: source.place }), isMixed });
+  if (!isFetched) for (const path of coveredBy(plan, rendered, work.direct)) work.covered.add(path);
+}
 
-/** Each cluster may have a GitOps source of the same name for the same folder. A number then distinguishes the renderings. */
-function distinct(rendered: RenderedStream, name: string, names: Set<string>): RenderedStream {
+/** Each cluster may have a GitOps source of the same name for the same folder. A number then distinguishes them. */
+function unique(names: Set<string>, nameWith: (number: string) => string): string {
   for (let number = 1; ; number++) {
-    const one = named(rendered, number === 1 ? name : `${name}, ${number}`);
-    if (names.has(one.source.name)) continue;
-    names.add(one.source.name);
-    return one;
+    const name = nameWith(number === 1 ? '' : `, ${number}`);
+    if (names.has(name)) continue;
+    names.add(name);
+    return name;
   }
 }
+
+const isForeign = (plan: Plan): boolean => plan.kind !== 'files' && plan.source.foreign !== undefined;
 
 const nameOf = ({ id }: Document): string => `${id?.kind ?? ''} ${id?.name ?? ''}`;
 
 const jsonKey = ({ json }: Document): string => Buffer.from(json).toString('latin1');
 
-/** Notes that a stream holds an object, and tells whether it is the first that does. */
-function isFirst(document: Document, stream: Source, seen: Work['seen']): boolean {
-  const text = jsonKey(document);
-  const holders = seen.get(text) ?? [];
-  seen.set(text, holders);
-  return holders.push({ object: nameOf(document), stream }) === 1;
-}
+const sourcesIn = (stream: Source, work: Work): readonly Document[] =>
+  mayBeGitOps(stream) ? documentsOf(stream, work).filter(isGitOpsSource) : [];
 
 /** The objects of a stream. An unreadable stream gives none here, and is reported when it is evaluated. */
-function documentsOf(source: Source, { yaml }: RenderingContext): readonly Document[] {
+function documentsOf(source: Source, { by, documents }: Work): readonly Document[] {
   try {
-    return readDocuments([source], yaml);
+    if (!documents.has(source)) documents.set(source, readDocuments([source], by.yaml));
   } catch (error) {
     refusalOf(error);
-    return [];
+    documents.set(source, []);
   }
+  return documents.get(source) ?? [];
 }

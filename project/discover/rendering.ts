@@ -15,12 +15,16 @@ export interface ChartRun {
   readonly source: ChartSource;
   /** Set for a fallback, which is tried only if no other run could render the chart. */
   readonly isInstead?: true;
+  /** Set for the bare defaults of a chart that has real values too. */
+  readonly isSpare?: true;
 }
 
 export interface RenderingContext {
   readonly renderer: Renderer;
   readonly yaml: YamlReader;
   readonly find: FindRemote;
+  /** Tells whether the address of a Git repository is that of the checked one. Absent or undefined: not known. */
+  readonly isHere?: (url: string) => boolean | undefined;
   readonly environment: RenderedFor | undefined;
   /** The folder whose files may be read. */
   readonly root: string;

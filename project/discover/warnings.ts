@@ -22,24 +22,3 @@ export function warningsOf(rendered: readonly RenderedStream[]): readonly string
   const groups = Map.groupBy(all, ({ text }) => text);
   return [...groups].map(([text, group]) => `${some(group.map(({ name }) => name))}: ${text}`);
 }
-
-/** Says that objects of charts and sources which are not in the folder were not checked. */
-export function absentContent(
-  rendered: readonly RenderedStream[],
-  elsewhere: ReadonlySet<string>,
-): readonly string[] {
-  const lacking = rendered.filter(({ lacks }) => lacks !== undefined);
-  const charts = [...new Set(lacking.flatMap(({ lacks = [] }) => lacks))];
-  return [
-    ...(lacking.length === 0
-      ? []
-      : [
-          `${some(lacking.map(({ source }) => source.name))}: the objects of ${some(charts)} are not checked: the charts are missing in charts/ (helm dependency build downloads them)`,
-        ]),
-    ...(elsewhere.size === 0
-      ? []
-      : [
-          `${some([...elsewhere])}: only the ${elsewhere.size === 1 ? 'source itself is' : 'sources themselves are'} checked, because the content is not in this repository (check --from FILE --chart FOLDER reads a downloaded chart)`,
-        ]),
-  ];
-}

@@ -4,6 +4,7 @@
 import { EngineError, type Location } from '../../error.ts';
 import { type Document, fieldOf, readDocuments, type Source } from '../../manifest/index.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
+import { refuseBombsIn } from '../aliases.ts';
 import type { RenderResponse } from '../program.ts';
 import { buildPieces, type KustomizeChange } from './build.ts';
 import { type CommonMetadata, withMetadata } from './metadata.ts';
@@ -48,6 +49,7 @@ export async function postRender(
   { source, yaml, send }: PostProcessingTools,
 ): Promise<RenderResponse> {
   if (isBlank(response)) return response;
+  refuseBombsIn(renderers, at.file, yaml);
   const documents = readDocuments([source], yaml);
   // A piece is the output of one template. A hook is an object with `helm.sh/hook`, which Helm applies apart from the others.
   const pieces = piecesOf(response);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The types of the planners, which translate a source (a Flux Kustomization or HelmRelease, or an Argo CD Application) into a plan: the
 // chart or folder to render, and its settings. A `SpecNode` is a field of the source's manifest, at which errors point.
+import type { Environment } from '../../config/sections.ts';
 import type { UncheckedPart } from '../../evaluate/decide/parts.ts';
 import type { Document, Source } from '../../manifest/document.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
@@ -8,6 +9,7 @@ import type { FolderTraversal } from '../folder.ts';
 import type { FindRemote } from '../remote.ts';
 import type { ChartSource, KustomizeSource } from '../render.ts';
 import type { SpecNode } from './spec.ts';
+import type { Unknown } from './unknown.ts';
 
 /** The rendering that a GitOps source needs. `files` are manifests that need no rendering. */
 export type Plan = (
@@ -19,6 +21,10 @@ export type Plan = (
   readonly warnings?: readonly string[];
   /** What this plan leaves out, such as values that only the cluster has. */
   readonly unchecked?: readonly UncheckedPart[];
+  /** Set if some values are only in the cluster. `renderPlan` gives them stand-ins. */
+  readonly unknown?: Unknown;
+  /** Differs between plans whose Flux sources have other files of the same repository. */
+  readonly selection?: string;
 };
 
 /** The settings for reading GitOps sources. */
@@ -31,11 +37,24 @@ export interface GitOpsOptions {
   readonly objects: readonly Document[];
   /** The Kubernetes version and API versions that a chart sees in `.Capabilities`. */
   readonly cluster: { readonly kubeVersion?: string; readonly apiVersions?: readonly string[] };
+  /** The items of an ApplicationSet's generators that ask a cluster or a service, as the environment lists them. */
+  readonly generators?: Environment['generators'];
   readonly yaml: YamlReader;
   /** Finds the local copies of remote charts and repositories. Absent: none is fetched. */
   readonly find?: FindRemote;
   /** Tells whether the address of a Git repository is that of the checked one. Undefined: not known. */
   readonly isHere?: (url: string) => boolean | undefined;
+  /** Chooses among objects of the same name those of the source's own cluster. */
+  readonly nearest?: (candidates: readonly Document[]) => readonly Document[];
+  /** Set if the user named `root` as the folder with the files of the source. */
+  readonly isRootGiven?: boolean;
+  /** Set if a search found the source. Absent: the user named it, and `root` has the files of a Bucket or ExternalArtifact. */
+  readonly search?: {
+    /** Whether objects that only the cluster has may be left out. */
+    readonly mayLack: boolean;
+    /** Whether the source is in fetched content, which must not read the checked repository. */
+    readonly isFetched: boolean;
+  };
 }
 
 /** The settings with functions to read files of the repository. */

@@ -4,11 +4,13 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { KUSTOMIZATIONS } from '../recognise.ts';
 import { shownPath } from '../root.ts';
-import { type Artifact, artifactOf, inRepository } from './artifact/artifact.ts';
+import { type Artifact, inRepository } from './artifact/artifact.ts';
+import { openIn } from './artifact/opened.ts';
 import type { GitOpsContext, Plan } from './context.ts';
+import { missingOptionalWarnings, referencedData } from './data.ts';
 import { ignoredFieldWarnings } from './ignored_fields.ts';
-import { missingOptionalWarnings, referencedData } from './objects.ts';
 import type { SpecNode, UnsupportedFields } from './spec.ts';
+import type { Unknown } from './unknown.ts';
 
 /** Fields that control when and how Flux applies objects, but do not change the objects. */
 const IGNORED = [
@@ -63,18 +65,18 @@ export function fluxKustomization(kustomization: SpecNode, context: GitOpsContex
   const spec = kustomization.at('spec');
   const namespace = kustomization.at('metadata').at('namespace').text();
   spec.allowOnly(USED, IGNORED, UNSUPPORTED);
-  const path = context.present(spec.at('path'), spec.at('path').text() ?? '.');
+  const { source, plan } = openIn(spec.at('sourceRef'), spec.at('path'), namespace, context);
   const metadata = spec.at('commonMetadata');
   metadata.allowOnly(['labels', 'annotations']);
-  const substitute = variablesOf(spec.at('postBuild'), namespace, context);
-  // Tells which files Flux has: those of the repository that `.sourceignore` and the source's rules do not exclude.
-  const artifact = artifactOf(spec.at('sourceRef'), namespace, context);
+  const { substitute, unknown } = variablesOf(spec.at('postBuild'), namespace, context);
   for (const patch of spec.at('patches').list()) patch.allowOnly(['patch', 'target']);
   const decryption = spec.at('decryption');
   if (decryption.isPresent && decryption.at('provider').requiredText() !== 'sops')
     decryption.at('provider').refuse('is not supported by Flux', 'set it to sops');
   return {
     kind: 'kustomize',
+    ...plan,
+    ...(unknown && { unknown }),
     warnings: [
       ...externalArtifactWarnings(spec.at('sourceRef'), context),
       ...spec
@@ -84,10 +86,10 @@ export function fluxKustomization(kustomization: SpecNode, context: GitOpsContex
       ...missingOptionalWarnings(spec.at('postBuild').at('substituteFrom'), namespace, context),
     ],
     source: {
-      path,
-      root: context.root,
-      artifact,
-      changedBy: { fields: spec, folder: path },
+      ...source,
+      // Flux builds with LoadRestrictionsNone, inside the source.
+      isUnrestricted: true,
+      changedBy: { fields: spec, folder: source.path },
       ...(decryption.isPresent ? { isDecrypted: true } : {}),
       edit: {
         // Like Flux, makes a kustomization of all manifests in a folder that has none.
@@ -97,7 +99,7 @@ export function fluxKustomization(kustomization: SpecNode, context: GitOpsContex
         nameSuffix: spec.at('nameSuffix').text() ?? '',
         patches: spec.at('patches').objects(),
         images: spec.at('images').objects(),
-        components: componentsOf(spec, { path, artifact, root: context.root }),
+        components: componentsOf(spec, source),
       },
       after: {
         ...(substitute === undefined ? {} : { substitute }),
@@ -109,8 +111,8 @@ export function fluxKustomization(kustomization: SpecNode, context: GitOpsContex
 }
 
 /** Warns about an ExternalArtifact: it is composed of files of other sources, whose paths may differ from those in the repository. */
-const externalArtifactWarnings = (reference: SpecNode, { root }: GitOpsContext): readonly string[] =>
-  reference.at('kind').text() === 'ExternalArtifact'
+const externalArtifactWarnings = (reference: SpecNode, { root, search }: GitOpsContext): readonly string[] =>
+  search === undefined && reference.at('kind').text() === 'ExternalArtifact'
     ? [
         `the files of ExternalArtifact ${JSON.stringify(reference.at('name').requiredText())} are read below ${JSON.stringify(shownPath(root))}: check that they have the same paths there as in the artifact, or pass another folder with --root`,
       ]
@@ -141,23 +143,37 @@ function variablesOf(
   postBuild: SpecNode,
   namespace: string | undefined,
   context: GitOpsContext,
-): Readonly<Record<string, string>> | undefined {
+): { readonly substitute?: Readonly<Record<string, string>>; readonly unknown?: Unknown } {
   postBuild.allowOnly(['substitute', 'substituteFrom', 'substituteStrategy']);
-  if (!postBuild.isPresent) return undefined;
+  if (!postBuild.isPresent) return {};
+  const references = postBuild.at('substituteFrom').list();
+  for (const reference of references) reference.allowOnly(['kind', 'name', 'optional']);
+  const layers = [
+    ...references.flatMap((reference) => referencedData(reference, namespace, context) ?? []),
+    { name: '', data: postBuild.at('substitute').map() ?? {}, hidden: [] },
+  ];
+  // `null` stands for a value that only the cluster has.
+  const entriesOf = ({ data, hidden = [] }: (typeof layers)[number]) => [
+    ...Object.entries(data),
+    ...hidden.map((name) => [name, null] as const),
+  ];
+  const variables = [...new Map<string, string | null | undefined>(layers.flatMap(entriesOf))];
+  const objects = layers.filter(({ hidden }) => hidden?.length !== 0).map(({ name }) => name);
   // Without variables, Flux replaces nothing, unless the strategy is `Always`. UNUSED then makes sure that default values are filled in.
-  const isAlways = postBuild.at('substituteStrategy').text() === 'Always';
-  const variables = new Map<string, string | undefined>(isAlways ? [[UNUSED, '']] : []);
-  for (const reference of postBuild.at('substituteFrom').list()) {
-    reference.allowOnly(['kind', 'name', 'optional']);
-    for (const [name, value] of Object.entries(referencedData(reference, namespace, context) ?? {}))
-      variables.set(name, value);
-  }
-  for (const [name, value] of Object.entries(postBuild.at('substitute').map() ?? {}))
-    variables.set(name, value);
+  const isAlways = postBuild.at('substituteStrategy').text() === 'Always' || objects.length > 0;
   // A value of a Secret may be binary. It then counts as a variable that is not set, and using it is an error.
-  return Object.fromEntries(
-    [...variables].map(([name, value]) =>
-      value === undefined ? [UNUSED, ''] : [name, value.replaceAll('\n', '')],
+  const substitute = Object.fromEntries([
+    ...(isAlways ? [[UNUSED, ''] as const] : []),
+    ...variables.map(([name, value]) =>
+      typeof value === 'string' ? ([name, value.replaceAll('\n', '')] as const) : ([UNUSED, ''] as const),
     ),
-  );
+  ]);
+  if (objects.length === 0) return { substitute };
+  const open = layers.findLastIndex(({ hidden }) => hidden === undefined);
+  const unknown = {
+    objects,
+    variables: variables.filter(([, value]) => value === null).map(([name]) => name),
+    ...(open >= 0 && { allBut: layers.slice(open + 1).flatMap(({ data }) => Object.keys(data)) }),
+  };
+  return { substitute, unknown };
 }

@@ -23,32 +23,34 @@ export function referencedObject(
 ): Document | undefined {
   const [kind, name] = [reference.at('kind').requiredText(), reference.at('name').requiredText()];
   const wanted = reference.at('namespace').text() ?? namespace;
-  const named = distinct(
-    context.objects.filter(
-      ({ id }) => id?.apiVersion.startsWith(api) && id.kind === kind && id.name === name,
-    ),
+  const named = context.objects.filter(
+    ({ id }) => id?.name === name && id.kind === kind && id.apiVersion.startsWith(api),
   );
   // The best match wins: the same namespace, then a missing namespace, then any other. The last only counts for a required object, which a
   // parent Kustomization may move into the right namespace. An optional object may really be missing.
   const isNeeded = !reference.at('optional').flag();
-  const fitting = [
-    named.filter(({ id }) => id?.namespace === wanted),
-    named.filter(({ id }) => id?.namespace === undefined || wanted === undefined),
-    isNeeded ? named : [],
-  ].find((list) => list.length > 0);
-  if (fitting === undefined || fitting.length < 2) return fitting?.[0];
+  const best =
+    [
+      named.filter(({ id }) => id?.namespace === wanted),
+      named.filter(({ id }) => id?.namespace === undefined || wanted === undefined),
+      isNeeded ? named : [],
+    ].find((list) => list.length > 0) ?? [];
+  const fitting = distinct(context.nearest?.(best) ?? best);
+  if (fitting.length < 2) return fitting[0];
   return reference.refuse(
     `refers to ${kind} ${JSON.stringify(name)}, but ${fitting.length} objects with this name were passed`,
     'pass only the right object, and set its namespace',
   );
 }
 
-/** Removes duplicates, since two files may contain the same object. */
+/** Removes duplicates, since two files may contain the same object. Its labels and its namespace do not change what it provides. */
 const distinct = (documents: readonly Document[]): readonly Document[] => [
-  ...new Map(documents.map((document) => [Buffer.from(document.json).toString(), document])).values(),
+  ...new Map(
+    documents.map((one) => [JSON.stringify({ ...Object(one.value), metadata: null }), one]),
+  ).values(),
 ];
 
-function configDataOf({ value, id }: Document): ConfigData {
+export function configDataOf({ value, id }: Document): ConfigData {
   const encoded = textsOf(fieldOf(value, 'data'));
   if (id?.kind !== 'Secret') return encoded;
   const decoded = Object.entries(encoded).map(
@@ -57,39 +59,13 @@ function configDataOf({ value, id }: Document): ConfigData {
   return { ...Object.fromEntries(decoded), ...textsOf(fieldOf(value, 'stringData')) };
 }
 
+/** The items of a list in an object that a source refers to. Anything but a list has none. */
+export function itemsOf(value: JsonValue | undefined, key: string): readonly JsonValue[] {
+  const list = fieldOf(value, key);
+  return Array.isArray(list) ? list : [];
+}
+
 const textsOf = (value: JsonValue | undefined): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(Object(value)).filter((entry): entry is [string, string] => typeof entry[1] === 'string'),
   );
-
-/** The values of the object that a reference names; undefined if it is optional and missing. @throws {EngineError} RENDER_SOURCE */
-export function referencedData(
-  reference: SpecNode,
-  namespace: string | undefined,
-  context: GitOpsContext,
-): ConfigData | undefined {
-  const found = referencedObject(reference, 'v1', namespace, context);
-  if (found !== undefined) return configDataOf(found);
-  if (reference.at('optional').flag()) return undefined;
-  return reference.refuse(
-    `refers to ${reference.at('kind').requiredText()} ${JSON.stringify(reference.at('name').requiredText())}, which is only in the cluster`,
-    'pass its manifest with --values-from FILE',
-  );
-}
-
-/** Warnings about optional objects that were not passed. If the cluster has them, the controller uses them. */
-export const missingOptionalWarnings = (
-  references: SpecNode,
-  namespace: string | undefined,
-  context: GitOpsContext,
-): readonly string[] =>
-  references
-    .list()
-    .filter(
-      (reference) =>
-        reference.at('optional').flag() && !referencedObject(reference, 'v1', namespace, context),
-    )
-    .map((reference) => {
-      const [kind, name] = [reference.at('kind').requiredText(), reference.at('name').requiredText()];
-      return `optional ${kind} ${JSON.stringify(name)} was not passed, so it counts as missing: if the cluster has it, pass its manifest with --values-from`;
-    });

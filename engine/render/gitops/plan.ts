@@ -11,6 +11,9 @@ import { openRootedReader } from '../folder.ts';
 import { isGitOpsSource } from '../recognise.ts';
 import { isBelow, shownPath } from '../root.ts';
 import { argoApplication } from './argo/application.ts';
+import { allOf, eachOf, type Outcomes, settled } from './argo/each.ts';
+import { generateApplications, isApplicationSet } from './argo/set/applications.ts';
+import type { TemplateRenderer } from './argo/set/fill.ts';
 import type { GitOpsContext, GitOpsOptions, Plan } from './context.ts';
 import { fluxKustomization } from './flux.ts';
 import { helmRelease } from './release.ts';
@@ -23,19 +26,22 @@ const ARGO = 'argoproj.io/';
 /**
  * Plans the Flux Kustomizations, HelmReleases and Argo CD Applications of a file, in their order. They can refer to ConfigMaps and Secrets
  * in the same file. `object` is the kind and name of the source that a plan is for.
+ * @param documents the objects of the file. Those of {@link withApplications} include what its ApplicationSets generate
  * @throws {EngineError} RENDER_SOURCE | RENDER_REMOTE, with the place; INPUT_*
  */
 export function planGitOps(
   source: Source,
   options: GitOpsOptions,
+  documents = readDocuments([source], options.yaml),
 ): readonly (Plan & { readonly object: string })[] {
-  const documents = readDocuments([source], options.yaml);
   const context = contextOf(options, documents);
-  const plans = documents.flatMap((document) =>
-    plansOf(document, specOf(document, source), context).map((plan) => ({
-      ...plan,
-      object: `${document.id?.kind} ${document.id?.name}`,
-    })),
+  const plans = allOf(
+    eachOf(documents, (document) =>
+      allOf(plansOf(document, specOf(document, source), context)).map((plan) => ({
+        ...plan,
+        object: `${document.id?.kind} ${document.id?.name}`,
+      })),
+    ),
   );
   if (plans.length > 0) return plans;
   throw new EngineError(
@@ -45,7 +51,30 @@ export function planGitOps(
   );
 }
 
-/** The plans of one GitOps source, or the reason why it has none. */
+/** The objects of a file, followed by the Applications that its ApplicationSets generate. @throws {EngineError} RENDER_* | INPUT_* */
+export async function withApplications(
+  source: Source,
+  options: GitOpsOptions,
+  renderer: TemplateRenderer,
+): Promise<readonly Document[]> {
+  const documents = readDocuments([source], options.yaml);
+  const all = { ...options, objects: [...options.objects, ...documents] };
+  const generated = documents.map(async (one) => allOf(await applicationsOf(one, source, all, renderer)));
+  return [...documents, ...allOf(await settled(generated))];
+}
+
+/** The Applications that an ApplicationSet generates, and why some are missing. Any other object generates none. */
+export const applicationsOf = async (
+  document: Document,
+  source: Source,
+  options: GitOpsOptions,
+  renderer: TemplateRenderer,
+): Promise<Outcomes<Document>> =>
+  isApplicationSet(document)
+    ? generateApplications(document, source, contextOf(options, []), renderer)
+    : { results: [], refusals: [] };
+
+/** The plans of one GitOps source, or the reason why it has none. An Application has one more entry for each source that fails. */
 export interface SourcePlans {
   readonly document: Document;
   readonly plans: readonly Plan[];
@@ -62,12 +91,14 @@ export function planEach(
   options: GitOpsOptions,
 ): readonly SourcePlans[] {
   const context = contextOf(options, []);
-  return documents.filter(isGitOpsSource).map((document) => {
+  return documents.filter(isGitOpsSource).flatMap((document): readonly SourcePlans[] => {
     try {
-      return { document, plans: plansOf(document, specOf(document, source), context) };
+      const { results: plans, refusals } = plansOf(document, specOf(document, source), context);
+      const refused = refusals.map((refusal) => ({ document, plans: [], refusal }));
+      return plans.length === 0 && refused.length > 0 ? refused : [{ document, plans }, ...refused];
     } catch (refusal) {
       if (!(refusal instanceof EngineError)) throw refusal;
-      return { document, plans: [], refusal };
+      return [{ document, plans: [], refusal }];
     }
   });
 }
@@ -78,9 +109,19 @@ const specOf = (document: Document, source: Source): SpecNode =>
 /** Gives the planners readers that stay inside the repository. `documents` are further objects that references can find. */
 function contextOf(options: GitOpsOptions, documents: readonly Document[]): GitOpsContext {
   const reading = openRootedReader(options.root);
+  const objects = documents.length === 0 ? options.objects : [...options.objects, ...documents];
+  if (options.search?.isFetched)
+    return {
+      ...options,
+      objects,
+      below: refuseRead,
+      present: refuseRead,
+      read: refuseRead,
+      files: refuseRead,
+    };
   return {
     ...options,
-    objects: [...options.objects, ...documents],
+    objects,
     below: (spec, path) => belowRoot(options.root, spec, path),
     present: (spec, path) => presentBelow(options.root, spec, path),
     read: (path) => reading.file(resolve(path)),
@@ -88,19 +129,29 @@ function contextOf(options: GitOpsOptions, documents: readonly Document[]): GitO
   };
 }
 
-function plansOf({ id }: Document, spec: SpecNode, context: GitOpsContext): readonly Plan[] {
+/** Fetched content could send what it reads away, as part of the next address to fetch. */
+function refuseRead(): never {
+  throw new EngineError(
+    'RENDER_REMOTE',
+    'it is declared in fetched content, which may not read this repository',
+    {
+      hint: 'declare this source in a file of the repository',
+    },
+  );
+}
+
+/** The name of a GitOps source as a part of a check, such as `HelmRelease media/plex`. */
+export const partOf = ({ id }: Document): string =>
+  `${id?.kind ?? ''} ${id?.namespace === undefined ? '' : `${id.namespace}/`}${id?.name ?? ''}`;
+
+/** An ApplicationSet has no plans of its own: the Applications that it generates have them. */
+function plansOf({ id }: Document, spec: SpecNode, context: GitOpsContext): Outcomes<Plan> {
   const { apiVersion = '', kind } = id ?? {};
-  if (apiVersion.startsWith(FLUX) && kind === 'Kustomization') return [fluxKustomization(spec, context)];
-  if (apiVersion.startsWith(HELM) && kind === 'HelmRelease') return [helmRelease(spec, context)];
+  const only = (...results: readonly Plan[]): Outcomes<Plan> => ({ results, refusals: [] });
+  if (apiVersion.startsWith(FLUX) && kind === 'Kustomization') return only(fluxKustomization(spec, context));
+  if (apiVersion.startsWith(HELM) && kind === 'HelmRelease') return only(helmRelease(spec, context));
   if (apiVersion.startsWith(ARGO) && kind === 'Application') return argoApplication(spec, context);
-  if (apiVersion.startsWith(ARGO) && kind === 'ApplicationSet')
-    return spec
-      .at('spec')
-      .refuse(
-        'generates Applications, which Countersign does not do',
-        'check each generated Application: argocd appset generate prints them',
-      );
-  return [];
+  return only();
 }
 
 function presentBelow(root: string, spec: SpecNode, path: string): string {

@@ -3,11 +3,11 @@
 // must not see excluded files either.
 import { statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { fieldOf, type JsonValue } from '../../../manifest/index.ts';
+import { fieldOf } from '../../../manifest/index.ts';
 import type { FileSelection } from '../../folder.ts';
 import { decodeValuesFile } from '../../text.ts';
 import type { GitOpsContext } from '../context.ts';
-import { referencedObject } from '../objects.ts';
+import { itemsOf, referencedObject } from '../objects.ts';
 import type { SpecNode } from '../spec.ts';
 import { defaultsFor } from './defaults.ts';
 import { type IgnoreRule, isLeftOut, parseIgnoreRules, RULES_FILE } from './rules.ts';
@@ -34,14 +34,14 @@ export function artifactOf(
 ): Artifact {
   const source = reference.isPresent ? referencedObject(reference, API, namespace, context) : undefined;
   const spec = fieldOf(source?.value, 'spec');
-  if (listOf(fieldOf(spec, 'include')).length > 0)
+  if (context.find === undefined && itemsOf(spec, 'include').length > 0)
     return reference.refuse(
       'refers to a source whose "include" adds files of other repositories, which are not fetched',
       'copy those files into the repository, and remove "include"',
     );
   const stated = parseIgnoreRules(String(fieldOf(spec, 'ignore') ?? ''));
   // Flux only compares the beginning of a path, so "web" also selects "website".
-  const only = listOf(fieldOf(spec, 'sparseCheckout')).map((folder) => String(folder).replace(/^\.?\//, ''));
+  const only = itemsOf(spec, 'sparseCheckout').map((folder) => String(folder).replace(/^\.?\//, ''));
   // Flux copies the selected layer of such an OCIRepository without changes, so no ignore rules apply.
   if (fieldOf(fieldOf(spec, 'layerSelector'), 'operation') === 'copy') return () => true;
   const isBucket = reference.at('kind').text() === 'Bucket';
@@ -57,8 +57,6 @@ export function artifactOf(
     return isChecked && !isLeftOut([...ALWAYS, ...own], steps) && !isLeftOutByDefault(path);
   };
 }
-
-const listOf = (value: JsonValue | undefined): readonly JsonValue[] => (Array.isArray(value) ? value : []);
 
 /** Adds the next folder on the way to a path; the root is the first one. */
 const foldersTo = (folders: readonly string[], step: string): readonly string[] => [
