@@ -18,7 +18,7 @@ type Files = Readonly<Record<string, string>>;
 export const LISTED = [{ host: 'localhost', private: true }];
 
 /** A server of files. */
-export interface WebServer {
+interface WebServer {
   /** Such as `http://localhost:41234`. */
   readonly url: string;
   /** The bodies by path, such as `/base.yaml`. */
@@ -29,7 +29,7 @@ export interface WebServer {
 }
 
 /** Starts a server of files, with https if `tls` is given. `otherwise` answers the requests for other paths. */
-export async function startWeb(tls?: ServerOptions, otherwise?: Override): Promise<WebServer> {
+async function startWeb(tls?: ServerOptions, otherwise?: Override): Promise<WebServer> {
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     const { url = '', headers } = request;
     web.seen.push({ url, authorization: headers.authorization });
