@@ -13,6 +13,7 @@
 // - `trace/` finds the line of a template or values file behind a finding.
 // - `unseen/` warns about objects that a rendering does not show.
 // - `template` runs plain Go templates, and `helmfile/` reads the releases of helmfiles with it.
+// - `included` adds the files of other repositories that a GitRepository of Flux includes.
 // - `gitops/` reads sources of Flux and Argo CD, and `after/` changes the rendered objects as Flux does.
 // `planGitOps` and `planEach` say how to render such sources. `withUnstable` reports objects that differ in each rendering, and
 // `refuseUnstable` refuses to record them. `rootOf` is the folder whose files a rendering may read.

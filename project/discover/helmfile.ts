@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders the releases of the helmfiles in a folder. Each release is one part in each environment, and one that fails hides no other.
 import { resolve } from 'node:path';
+import type { Location } from '../../engine/error.ts';
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import { EngineError } from '../../engine/index.ts';
 import {
@@ -94,6 +95,7 @@ function contextOf(file: string, root: string, by: ManifestReadOptions): Helmfil
     markers: new Map(),
     unset: new Set(),
     environments: new Set(),
+    configured: new Set(),
     warnings: new Set(),
   };
 }
@@ -155,13 +157,28 @@ async function outcomeOf(
     const cause = 'release' in listed ? explainedBy(listed.release.gaps, error) : error;
     const refusal = cause instanceof GapError ? asError(cause.gap) : placed(refusalOf(cause), at);
     if (!by.mayLack || !(cause instanceof GapError || refusal.code === 'RENDER_REMOTE'))
-      return { direct: { folder: file, kind: 'charts', rendered: [], refusals: [refusal] }, covered };
+      return {
+        direct: { folder: file, kind: 'charts', rendered: [], refusals: [forRelease(refusal, names, at)] },
+        covered,
+      };
     const { message: reason, hint, location = at } = refusal;
     return {
       unchecked: [{ part: names.part, reason, location, ...(hint ? { remedy: hint } : {}) }],
       covered,
     };
   }
+}
+
+/** An error in a chart or a values file also names the release, since several may share that file. */
+function forRelease(error: EngineError, { label }: Names, at: Location): EngineError {
+  const { code, message, location = at, problems, hint } = error;
+  if (label === '') return error;
+  const place = location.file === at.file ? '' : ` at ${at.file}:${at.line}`;
+  return new EngineError(code, `${message} (${label}${place})`, {
+    location,
+    problems,
+    ...(hint && { hint }),
+  });
 }
 
 /** A record and `render` need objects, so a release without any is an error for them. */

@@ -100,7 +100,8 @@ function withoutUnusable(run: HelmfileRun, file: string): HelmfileRun {
     one.entry === undefined &&
     one.failure instanceof EngineError &&
     one.failure.code === 'RENDER_FAILED';
-  if (!run.listed.some((one) => one.file === file && isUnusable(one))) return run;
+  if (run.context.configured.has(DEFAULT) || !run.listed.some((one) => one.file === file && isUnusable(one)))
+    return run;
   run.context.warnings.add(
     `${file} fails in the environment "default", so only its other environments are checked`,
   );

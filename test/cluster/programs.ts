@@ -44,6 +44,7 @@ const PROGRAMS = {
     go: { package: 'helm.sh/helm/v3/cmd/helm@v3.22.0' },
     file: 'helm',
   },
+  helmfile: { conda: 'helmfile=1.5.2' },
   'kube-apiserver': kubernetes('server', 'kube-apiserver'),
   'kube-controller-manager': kubernetes('server', 'kube-controller-manager'),
   'kube-scheduler': kubernetes('server', 'kube-scheduler'),

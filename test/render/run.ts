@@ -11,7 +11,9 @@ import { built, type GoProgram } from '../cluster/go.ts';
 import { program as installed } from '../cluster/programs.ts';
 import { compareApplicationSets } from './argo/compare.ts';
 import { ourArguments, type RenderCase, renderCases } from './cases.ts';
+import { compareWithFlux } from './flux.ts';
 import { HELMFILE_CASES, helmfileFault } from './helmfiles.ts';
+import { remotesFault } from './remotes.ts';
 
 /** As the project's own releases are built, for the versions of Kubernetes and of Helm that charts may print. */
 const HELM = [
@@ -47,7 +49,8 @@ function run(program: string, parameters: readonly string[]): Printed {
 function byTool(one: RenderCase, programs: ReadonlyMap<string, string>): Printed {
   const program = programs.get(one.tool) ?? '';
   const path = join(one.folder, one.path);
-  if (one.tool === 'kustomize') return run(program, ['build', path]);
+  if (one.tool === 'kustomize')
+    return run(program, ['build', path, '--enable-helm', '--helm-command', programs.get('helm') ?? '']);
   return run(program, ['template', ...(one.release === undefined ? [] : [one.release]), path, ...one.args]);
 }
 
@@ -77,11 +80,17 @@ async function main(): Promise<number> {
     cases.length < 30 ? `there are ${cases.length}` : undefined,
   );
   for (const one of cases) await check(one.name, () => faultOf(one, programs));
+  const remotes = await remotesFault(programs.get('helm') ?? '', programs.get('kustomize') ?? '');
+  await check('remote bases, charts and dependencies', () => remotes);
   await compareApplicationSets(tally);
   for (const one of HELMFILE_CASES)
     await check(`helmfile: ${one.path}, ${one.environment ?? 'default'}`, () =>
       helmfileFault(one, installed('helmfile'), [...programs.values()]),
     );
+  await tally.check('a Flux repository', async () => {
+    compareWithFlux(LAUNCHER, installed('flux'), programs.get('helm') ?? '');
+    return undefined;
+  });
   print(`${tally.passed()} passed, ${tally.failed()} failed`);
   return tally.failed() === 0 ? 0 : 1;
 }

@@ -40,6 +40,8 @@ export interface HelmfileContext extends HelmfileOptions {
   readonly unset: Set<string>;
   /** The names of the environments that were declared. */
   readonly environments: Set<string>;
+  /** Those of them that have values. */
+  readonly configured: Set<string>;
   readonly warnings: Set<string>;
 }
 
@@ -78,6 +80,9 @@ export function readPassage(file: string, entry: Entry, { root, used }: Helmfile
   };
 }
 
+const isInside = (path: string, { root }: HelmfileContext): boolean =>
+  [root, realPath(root)].some((top) => isBelow(resolve(path), top));
+
 export const isAddress = (text: string): boolean => /^[\w+]+::|:\/\//.test(text);
 
 /**
@@ -102,7 +107,7 @@ export function filesOf(entry: Entry, folder: string, context: HelmfileContext):
   };
   const path = pathOf(entry, folder);
   // A file outside the root counts as missing, so that a check does not tell whether it exists.
-  if (![context.root, realPath(context.root)].some((root) => isBelow(resolve(path), root))) return [];
+  if (!isInside(path, context)) return [];
   return expand(path).filter((one) => kindAt(one, entry, context) === 'file');
 }
 
@@ -114,9 +119,9 @@ export const noFile = (entry: Entry): EngineError =>
     'correct the path, or pass a folder above the file with --root',
   );
 
-/** Whether `missingFileHandler` lets helmfile go on without a file. */
-export const isOptional = (handler: string | undefined): boolean =>
-  /^(?:Warn|Info|Debug)$/.test(handler ?? '');
+/** Whether `missingFileHandler` lets helmfile go on without a file. It may still find one outside the root, or with `?` and `[…]`. */
+export const isOptional = (handler: string | undefined, path: string, context: HelmfileContext): boolean =>
+  /^(?:Warn|Info|Debug)$/.test(handler ?? '') && isInside(path, context) && !/[?[]/.test(path);
 
 /** The gap for a file that the deploying job may create. @throws {EngineError} RENDER_SOURCE without `mayLack` */
 export function missingFile(entry: Entry, { mayLack }: HelmfileContext): Gap {

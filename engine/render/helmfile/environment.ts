@@ -2,7 +2,7 @@
 // Reads the values that the templates of a helmfile see: those of its environment, of its top-level `values`, and of its parent.
 import { resolve } from 'node:path';
 import { EngineError } from '../../error.ts';
-import { filesOf, type HelmfileContext, isOptional, missingFile, readPassage } from './context.ts';
+import { filesOf, type HelmfileContext, isOptional, missingFile, pathOf, readPassage } from './context.ts';
 import { type Entry, listAt, mapScalars, merge, readEntry, textAt, without, withText } from './entry.ts';
 import { type Gap, SECRET_MARKER, secretsGap } from './gaps.ts';
 import { placesIn } from './lines.ts';
@@ -27,7 +27,10 @@ export async function withValuesOf(
     if (item.fields !== undefined) values = merge(values, item, 'replace');
     if (item.text === undefined) continue;
     const files = filesOf(item, folder, context);
-    if (files.length === 0 && !isOptional(textAt(holder, 'missingFileHandler')))
+    if (
+      files.length === 0 &&
+      !isOptional(textAt(holder, 'missingFileHandler'), pathOf(item, folder), context)
+    )
       gaps.push(missingFile(item, context));
     for (const file of files) {
       if (file.endsWith('.hcl')) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lists the releases that a helmfile and its nested helmfiles install in one environment, with their templates applied.
 import { resolve } from 'node:path';
-import { filesOf, type HelmfileContext, isOptional, noFile } from './context.ts';
+import { filesOf, type HelmfileContext, isOptional, noFile, pathOf } from './context.ts';
 import {
   type Entry,
   field,
@@ -121,7 +121,11 @@ async function listNested(
 ): Promise<readonly Listed[]> {
   const path = field(entry, 'path') ?? entry;
   const files = filesOf(path, state.folder, context);
-  if (files.length === 0 && !isOptional(textAt(state.spec, 'missingFileHandler'))) throw noFile(path);
+  if (
+    files.length === 0 &&
+    !isOptional(textAt(state.spec, 'missingFileHandler'), pathOf(path, state.folder), context)
+  )
+    throw noFile(path);
   const given = await withValuesOf(
     entry,
     emptyMap(entry),

@@ -94,7 +94,10 @@ async function withPart(before: State, part: Entry, depth: number, context: Helm
       layers = layered(layers, state.spec, 'join');
     }
   }
-  for (const name of field(part, 'environments')?.fields?.keys() ?? []) context.environments.add(name);
+  for (const [name, declared] of field(part, 'environments')?.fields ?? []) {
+    context.environments.add(name);
+    if (field(declared, 'values') !== undefined) context.configured.add(name);
+  }
   const spec = layered(before.spec, layered(layers, without(part, ['bases']), 'join'), 'replace');
   const { folder } = state;
   const environment = field(part, 'environments', state.environment);

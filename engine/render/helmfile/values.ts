@@ -36,15 +36,13 @@ const joined = (all: readonly Steps[]): Steps => ({
 /** The values of a release, in Helm's order. @throws {EngineError} RENDER_* | INPUT_* @throws {GapError} */
 export async function valuesOf(release: Release, context: HelmfileContext): Promise<Steps> {
   const { entry, state } = release;
-  const secrets = listAt(entry, 'secrets');
-  for (const item of secrets.filter(({ text = '://' }) => !isAddress(text)))
-    context.used.add(resolve(pathOf(item, state.folder)));
+  const secrets = secretsOf(release, context);
   const sets = [...listAt(entry, 'setTemplate'), ...listAt(entry, 'set')];
   const isOfFile = (item: Entry): boolean =>
     textAt(item, 'value') === undefined && textAt(item, 'file') !== undefined;
   return joined([
     await yamlSteps([...listAt(entry, 'valuesTemplate'), ...listAt(entry, 'values')], release, context),
-    { steps: [], gaps: secrets.slice(0, 1).map((item) => secretsGap(item.at())) },
+    { steps: [], gaps: secrets },
     ...sets.filter((item) => !isOfFile(item)).map((item) => setStep('set', item, context)),
     ...listAt(entry, 'setString').map((item) => setStep('string', item, context)),
     ...sets.filter(isOfFile).map((item) => fileStep(item, state.folder)),
@@ -66,9 +64,8 @@ async function yamlStep(item: Entry, release: Release, context: HelmfileContext)
   }
   if (isAddress(item.text)) return remoteStep(item, context);
   const files = filesOf(item, release.state.folder, context);
-  const handler =
-    textAt(release.entry, 'missingFileHandler') ?? textAt(release.state.spec, 'missingFileHandler');
-  if (files.length === 0) return { steps: [], gaps: isOptional(handler) ? [] : [missingFile(item, context)] };
+  if (files.length === 0)
+    return { steps: [], gaps: mayBeMissing(item, release, context) ? [] : [missingFile(item, context)] };
   const steps = files.map(async (file): Promise<Steps> => {
     const passage = readPassage(file, item, context);
     const { text, uses } = await runIfTemplate(passage, releaseScope(release), context);
@@ -87,6 +84,22 @@ async function yamlStep(item: Entry, release: Release, context: HelmfileContext)
     return { steps: [{ kind: 'yaml', name: file, text, locate: (keys) => placeBelow(entry, keys) }], gaps };
   });
   return joined(await Promise.all(steps));
+}
+
+function mayBeMissing(item: Entry, { entry, state }: Release, context: HelmfileContext): boolean {
+  const handler = textAt(entry, 'missingFileHandler') ?? textAt(state.spec, 'missingFileHandler');
+  return isOptional(handler, pathOf(item, state.folder), context);
+}
+
+/** The gaps for the `secrets` of a release. Their files are only looked for, and never read. */
+function secretsOf(release: Release, context: HelmfileContext): readonly Gap[] {
+  return listAt(release.entry, 'secrets').flatMap((item) => {
+    const { text = '' } = item;
+    if (text === '' || isAddress(text) || markersIn(text).length > 0) return [secretsGap(item.at())];
+    const files = filesOf(item, release.state.folder, context);
+    for (const file of files) context.used.add(resolve(file));
+    return files.length === 0 && mayBeMissing(item, release, context) ? [] : [secretsGap(item.at())];
+  });
 }
 
 /** A fetched template is not run, because it could read the files of the repository. */

@@ -1,0 +1,1 @@
+{{ define "host" }}{{ .Release.Name }}.{{ .Values.domain }}{{ end }}

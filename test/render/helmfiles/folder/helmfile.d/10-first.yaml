@@ -1,0 +1,2 @@
+releases:
+  - { name: first, namespace: shop, chart: ../../chart }

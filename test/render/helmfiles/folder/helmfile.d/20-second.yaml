@@ -1,0 +1,2 @@
+releases:
+  - { name: second, namespace: shop, chart: ../../chart }
