@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `countersign fetch`: downloads what a repository refers to, and pins it. fetching.ts has the loop, which `--fetch` uses too.
+// `countersign fetch`: downloads what a repository refers to, and pins it. cli/inputs/fetching.ts has the loop, which `--fetch` uses too.
 import { oneLine } from '../../base/escape/log.ts';
 import { plural } from '../../base/text.ts';
 import { EngineError } from '../../engine/error.ts';
@@ -12,10 +12,10 @@ import { type ExitCode, reportError } from '../exit.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { environmentOf } from '../flags/project.ts';
 import { isExcludedBy, SEARCH_FLAGS } from '../flags/search.ts';
+import { openFetching } from '../inputs/fetching.ts';
 import { readInputs } from '../inputs/render.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import type { Io } from '../io.ts';
-import { openFetching } from './fetching.ts';
 
 export const fetchCommand: Command = {
   name: 'fetch',
@@ -70,7 +70,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     ? [environmentOf(args, found?.project)]
     : [undefined, ...(found?.project.environments ?? [])];
   const options = {
-    ...{ installation, reader, mayLack: true, folder: '.' },
+    ...{ installation, reader, mayLack: true, mayCache: true, folder: '.' },
     fetching: { ...opened, find, named },
     isExcluded: isExcludedBy(args, found, io),
   };

@@ -133,7 +133,7 @@ export function earlierEnvironment(
   if (rest !== undefined)
     return {
       ...environment,
-      rest: { paths: moved(rest.paths), read: moved(rest.read), delivered: moved(rest.delivered) },
+      rest: { ...rest, paths: moved(rest.paths), read: moved(rest.read), delivered: moved(rest.delivered) },
     };
   const file = project.args.text('project') ?? PROJECT_FILE;
   const then = isInside(file, earlier) ? earlierPath(file, earlier) : undefined;

@@ -23,11 +23,11 @@ import { type ReadSources, together } from '../../project/discover/sources.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { Args } from '../args.ts';
-import type { Fetching } from '../fetch/fetching.ts';
-import { namedChart, refuseIdleChartFlags } from '../fetch/named.ts';
 import type { Io } from '../io.ts';
 import { countSkipped, type SkippedCounts } from '../output/skipped.ts';
 import { withDeletes } from './deletes.ts';
+import type { Fetching } from './fetching.ts';
+import { namedChart, refuseIdleChartFlags } from './named_chart.ts';
 import { refuseIdleRenderFlags, renderSettings } from './render_flags.ts';
 import { rendererFor } from './renderer.ts';
 

@@ -17,7 +17,6 @@ import { pathFrom } from '../../project/files/relative.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
-import { openFetching } from '../fetch/fetching.ts';
 import type { Io } from '../io.ts';
 import {
   currentPath,
@@ -27,10 +26,13 @@ import {
   earlierPath,
   openEarlier,
 } from './against.ts';
+import { openFetching } from './fetching.ts';
 import { readInputs } from './render.ts';
 
 /** The settings of the present check, with which the earlier state is read and evaluated too. */
 export interface AgainstOptions {
+  /** Whether the earlier state may come from cached renderings. */
+  readonly mayCache?: boolean;
   readonly setting: {
     readonly args: Args;
     readonly installation: Installation;
@@ -128,7 +130,7 @@ const variantPathOf = (path: string, earlier: EarlierState): string =>
 async function earlierInputs(
   environment: Environment | undefined,
   earlier: EarlierState,
-  { setting: { args, installation, reader, found }, isExcluded, io }: AgainstOptions,
+  { setting: { args, installation, reader, found }, isExcluded, io, mayCache }: AgainstOptions,
 ): Promise<ReadSources | undefined> {
   const then = earlierArgs(args, earlier);
   const stated = environment && earlierEnvironment(environment, { args, reader }, earlier);
@@ -144,6 +146,7 @@ async function earlierInputs(
       earlier: (path) => join(earlier.folder, relative(earlier.base, resolve(path))),
     }),
     mayLack: true,
+    mayCache,
     namesObjects: true as const,
     folder: earlierPath('.', earlier),
     isExcluded: (path: string) => isExcluded(currentPath(path, earlier)),

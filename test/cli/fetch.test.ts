@@ -83,7 +83,7 @@ describe('a release whose chart is not fetched', () => {
   it('is named in every format', async () => {
     await run(`check ${FORMAT_NAMES.map((name) => `--format ${name}=${cache}/${name}`).join(' ')}`);
     const text = (name: string): string => readFileSync(join(cache, name), 'utf8');
-    expect(FORMAT_NAMES.filter((name) => !text(name).includes('not checked: '))).toEqual([]);
+    expect(FORMAT_NAMES.filter((name) => !/not checked: /i.test(text(name)))).toEqual([]);
     expect(text('markdown')).toContain('### ⚠️ Countersign: allowed for live: 1 of 2 parts checked\n');
     expect(JSON.parse(text('json')).parts).toEqual({
       total: 2,

@@ -7,7 +7,7 @@ import type { Finding } from '../../../engine/index.ts';
 import { type Html, html, type Part } from '../html.ts';
 import { mark, severityMark } from '../marks.ts';
 import type { CheckReport, ReportedDecision } from './check_report.ts';
-import { dateOf, isBlocking, pathsOf, plural, summaryOf } from './words.ts';
+import { dateOf, isBlocking, partsText, pathsOf, plural, summaryOf } from './words.ts';
 
 const WORDS = { allow: 'Allowed', deny: 'Denied', error: 'Error' } as const;
 
@@ -41,6 +41,8 @@ function meaning({ decision, paths, skipped }: CheckReport): Part {
     'break-glass': ' The rules alone would deny it. It was let through by break-glass.',
     rules: isExempt ? ' The rules alone would deny it. The Project exempts the findings below.' : '',
   }[basis ?? 'rules'];
+  if (partsText(decision) !== undefined)
+    return html`What was checked in ${subject} may be deployed${target}. The warnings below name the parts that were not checked.${signed}${left}`;
   return html`Everything in ${subject} may be deployed${target}.${signed}${left}`;
 }
 
