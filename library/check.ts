@@ -26,7 +26,7 @@ import { missingFiles, objectsBesideDockerfiles, withTypedFiles } from '../proje
 import type { Host, Notifier } from '../project/host.ts';
 import { findInstallation } from '../project/installation.ts';
 import { type PreparedRules, prepare } from '../project/policies/prepare.ts';
-import { findProject, type LoadedProject, userCache } from '../project/project.ts';
+import { findProject, type LoadedProject, renderingCache, userCache } from '../project/project.ts';
 import { UsageError } from '../project/usage.ts';
 import { uuidv7 } from '../project/uuid.ts';
 import { libraryHost } from './host.ts';
@@ -54,7 +54,11 @@ export async function runCheck(options: CheckOptions): Promise<Decision> {
   const given = manifestSources(options.manifests);
   // `withReading` opens and closes the renderer of charts and overlays. With `mayLack`, a part that cannot be read does not stop the rest.
   return withReading(
-    { ...manifestReadOptions(options, context), mayLack: true },
+    {
+      ...manifestReadOptions(options, context),
+      mayLack: true,
+      cache: renderingCache(context.host, findInstallation()),
+    },
     async ({ looking, reading }) =>
       evaluate(
         withoutExcludedTemplates(await readAll(given, looking, reading), { ...looking, isSigned: false }),

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-// `check --env all`: runs the check once for each environment of the Project, and joins the reports.
+// `check --env all`, and a plain `check` if environments name their paths: runs the check once for each environment of the Project, and
+// once for the files that belong to none. every_report.ts joins the reports.
 
-import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
-import type { Decision } from '../../engine/index.ts';
+import { type Decision, EngineError } from '../../engine/index.ts';
+import type { Covered } from '../../project/discover/covered_paths.ts';
+import { coveredBy } from '../../project/discover/scope.ts';
+import { byTier } from '../../project/discover/tiers.ts';
 import { findInstallation } from '../../project/installation.ts';
-import type { CheckReport } from '../../reports/html/report/check_report.ts';
 import type { Args } from '../args.ts';
 import { type ExitCode, reportError, UsageError } from '../exit.ts';
 import { type Io, sharingInput } from '../io.ts';
 import type { ReportContext } from '../output/context.ts';
 import { errorDecision } from '../output/error_report.ts';
-import { isJoint, type JointFormat, jointReportIn, reportDataOf } from '../output/formats.ts';
-import { jsonOf } from '../output/json.ts';
 import { type ReportTarget, stageTexts, writeReports } from '../output/report.ts';
+import { everyReport, lastLine, type Outcome } from './every_report.ts';
 
 export interface EnvironmentResult {
   readonly decision: Decision;
@@ -24,55 +25,116 @@ export interface EnvironmentResult {
 
 const EVERY = 'all';
 
-/** Whether `--env all` selects every environment. If an environment is named "all", the flag selects only that one. */
-export const selectsAllEnvironments = (args: Args, project: Project | undefined): boolean =>
-  args.text('env') === EVERY &&
-  project !== undefined &&
-  !project.environments.some(({ name }) => name === EVERY);
+/**
+ * Whether every environment is checked: with `--env all`, or without `--env` if environments name their paths. If an environment is named
+ * "all", the flag selects only that one.
+ */
+export function selectsAllEnvironments(args: Args, project: Project | undefined): boolean {
+  if (project === undefined) return false;
+  if (!args.has('env')) return usesPaths(args, project) && !args.has('record');
+  return args.text('env') === EVERY && !project.environments.some(({ name }) => name === EVERY);
+}
 
-/** A report whose format can hold the decisions of all environments. "Set" here means all environments, not a set of objects. */
-type SetTarget = ReportTarget & { readonly format: 'json' | JointFormat };
-
-const isOfSet = (target: ReportTarget): target is SetTarget =>
-  target.format === 'json' || isJoint(target.format);
+/** Whether the environments' own paths are checked, because the command line names none. */
+export const usesPaths = (args: Args, { environments }: Project): boolean =>
+  args.positionals.length === 0 &&
+  !args.has('from') &&
+  !args.has('delete') &&
+  environments.some(({ paths }) => paths !== undefined);
 
 /** How many reports a run prints. */
 export const reportsIn = (args: Args, project: Project | undefined): number =>
   selectsAllEnvironments(args, project) ? (project?.environments.length ?? 1) : 1;
 
+type CheckOne = (environment: Environment, io: Io) => Promise<EnvironmentResult>;
+
+interface Run {
+  readonly args: Args;
+  readonly io: Io;
+  /** The text report for standard output, if one is wanted. It is printed as soon as an environment is done. */
+  readonly printed: readonly ReportTarget[];
+  readonly check: CheckOne;
+}
+
 /**
  * Checks each environment of the Project in order, and returns the highest exit code. An error in one does not stop the others.
- * @throws {UsageError} for a record, and for formats that hold one Decision
+ * @throws {UsageError} for a record, and for fixes that could contradict each other
  */
 export async function checkAllEnvironments(
   project: Project,
   { args, io, targets }: { readonly args: Args; readonly io: Io; readonly targets: readonly ReportTarget[] },
-  check: (environment: Environment, io: Io) => Promise<EnvironmentResult>,
+  check: CheckOne,
 ): Promise<ExitCode> {
-  refuseSingle(args, project, targets);
-  const shared = sharingInput(io);
-  const printed = targets.filter(({ format }) => format === 'text');
-  const decisions: object[] = [];
-  const results: CheckReport[] = [];
-  let highest: ExitCode = 0;
+  refuseSingle(args, project);
+  const printed = targets.filter(({ format, file }) => format === 'text' && file === undefined);
+  const run = { args, io: sharingInput(io), printed, check };
+  const byPaths = usesPaths(args, project);
+  const outcomes: Outcome[] = [];
   for (const environment of project.environments) {
-    const own = underHeading(`environment ${oneLine(JSON.stringify(environment.name))}:\n`, shared);
-    try {
-      const { decision, report, exit } = await check(environment, own);
-      decisions.push(jsonOf(decision, report));
-      results.push(reportDataOf(decision, report));
-      writeReports(decision, printed, own, report);
-      if (exit > highest) highest = exit;
-    } catch (error) {
-      const exit = reportError(error, own);
-      results.push(reportDataOf(errorDecision(error, io.now(), environment.name), withoutRules(args)));
-      if (exit > highest) highest = exit;
-    }
+    const name = oneLine(JSON.stringify(environment.name));
+    if (byPaths && environment.paths === undefined)
+      io.err(`note: environment ${name} is not checked, because it names no paths\n`);
+    else outcomes.push(...(await outcomeOf(environment, `environment ${name}:\n`, run)));
   }
-  stageTexts(targets.filter(isOfSet), io, ({ format }) =>
-    format === 'json' ? `${jsonText(decisions, 2)}\n` : jointReportIn(format, results, io.env),
-  ).place();
-  return highest;
+  if (byPaths) outcomes.push(...(await checkRest(project, outcomes, run)));
+  const others = targets.filter((target) => !printed.includes(target));
+  stageTexts(others, io, ({ format }) => everyReport(format, outcomes, io.env)).place();
+  if (byPaths && printed.length > 0) io.out(lastLine(outcomes));
+  return outcomes.reduce<ExitCode>((highest, { exit }) => (exit > highest ? exit : highest), 0);
+}
+
+/** The rules of an environment for the files that belong to none. `rest` says what the environments have covered. */
+type RestRules = Environment & { readonly rest: Covered };
+
+/** Checks what belongs to no environment. The rules are those of the strictest tier, so that a folder gains nothing by being left out. */
+async function checkRest(project: Project, done: readonly Outcome[], run: Run): Promise<readonly Outcome[]> {
+  const [strictest] = project.environments.toSorted(byTier);
+  if (strictest === undefined) return [];
+  const { name, tier, packs, enforce, rules, failOn, against, kubernetes, apiVersions } = strictest;
+  const environment: RestRules = {
+    ...{
+      name,
+      tier,
+      clusterScoped: true,
+      ...(packs && { packs }),
+      ...(enforce && { enforce }),
+      ...(rules && { rules }),
+    },
+    ...{ ...(failOn && { failOn }), ...(against && { against }) },
+    ...{ ...(kubernetes && { kubernetes }), ...(apiVersions && { apiVersions }) },
+    rest: coveredBy(
+      project.environments,
+      done.flatMap(({ report }) => report.sources ?? []),
+    ),
+  };
+  const heading = `other files (in the paths of no environment; with the rules of ${oneLine(JSON.stringify(name))}):\n`;
+  const outcomes = await outcomeOf(environment, heading, run);
+  return outcomes.map(({ decision: { environment: _lent, ...decision }, ...one }) => ({
+    ...one,
+    decision,
+    name: 'other files',
+  }));
+}
+
+/** Checks one environment and prints its text report. There is no outcome for a rest without objects. */
+async function outcomeOf(
+  environment: Environment | RestRules,
+  heading: string,
+  { args, io, printed, check }: Run,
+): Promise<readonly Outcome[]> {
+  const { name } = environment;
+  const own = underHeading(heading, io);
+  try {
+    const result = await check(environment, own);
+    writeReports(result.decision, printed, own, result.report);
+    return [{ name, heading, ...result }];
+  } catch (error) {
+    if ('rest' in environment && error instanceof EngineError && error.code === 'INPUT_EMPTY') return [];
+    const exit = reportError(error, own);
+    return [
+      { name, heading, exit, decision: errorDecision(error, io.now(), name), report: withoutRules(args) },
+    ];
+  }
 }
 
 /** The report's context for an environment that ended with an error. No rule titles are known then. */
@@ -105,8 +167,8 @@ function underHeading(heading: string, io: Io): Io {
   };
 }
 
-/** Refuses flags and formats that work for only one environment. @throws {UsageError} */
-function refuseSingle(args: Args, project: Project, targets: readonly ReportTarget[]): void {
+/** Refuses flags that work for only one environment. @throws {UsageError} */
+function refuseSingle(args: Args, project: Project): void {
   if (project.environments.length === 0)
     throw new UsageError('--env all, and the Project declares no environments', 'leave --env out');
   if (args.has('record'))
@@ -114,17 +176,10 @@ function refuseSingle(args: Args, project: Project, targets: readonly ReportTarg
       '--record is for one environment',
       'record each by itself: --env NAME --record FILE',
     );
-  if (args.has('fix'))
+  // With paths, each environment fixes its own files in turn. Their patches could overlap, so they cannot be printed as one.
+  if (args.has('fix') && (!usesPaths(args, project) || args.text('fix') === 'diff'))
     throw new UsageError(
       '--fix is for one environment, since each may have other rules',
       'fix for each by itself: --env NAME --fix',
     );
-  const single = targets.find(
-    (target) => !isOfSet(target) && (target.format !== 'text' || target.file !== undefined),
-  );
-  if (single === undefined) return;
-  throw new UsageError(
-    `--env all has no ${single.format} report${single.format === 'text' ? ' in a file' : ''}`,
-    'choose another format, or check each environment by itself',
-  );
 }

@@ -19,7 +19,7 @@ import { findInstallation } from '../../project/installation.ts';
 import { findProject, type LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
 import { dayOf } from '../check/accepted.ts';
-import { selectsAllEnvironments } from '../check/all_environments.ts';
+import { selectsAllEnvironments, usesPaths } from '../check/all_environments.ts';
 import { type CheckSettings, evaluateCheck } from '../check/evaluate.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
@@ -79,7 +79,10 @@ async function renewAll(options: RenewOptions, io: Io): Promise<readonly Renewed
 /** The environments to accept findings for, each with its file. @throws {UsageError} if the Project does not allow it */
 function acceptingEnvironments(args: Args, project: Project): readonly (readonly [string, Environment])[] {
   const name = selectsAllEnvironments(args, project) ? undefined : args.text('env');
-  const selected = name === undefined ? project.environments : [environmentNamed(project, name)];
+  const checked = project.environments.filter(
+    ({ paths }) => paths !== undefined || !usesPaths(args, project),
+  );
+  const selected = name === undefined ? checked : [environmentNamed(project, name)];
   const allowed = selected.flatMap((one) =>
     one.accepted === undefined ? [] : [[one.accepted, one] as const],
   );

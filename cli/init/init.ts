@@ -16,9 +16,9 @@ import { ciNamed, writeJob } from './ci/index.ts';
 import { guess } from './guess/guess.ts';
 import { projectText } from './project_text.ts';
 import { protectedNames, recordNotes } from './record_text.ts';
-import { type CheckScope, scopeOf } from './scope.ts';
+import { type CheckScope, scopesOf, WHOLE } from './scope.ts';
 import { createState } from './state.ts';
-import { filesMade, nextCommand } from './summary.ts';
+import { filesMade, nextCommand, unseenNotes } from './summary.ts';
 import { survey } from './survey/survey.ts';
 
 export const init: Command = {
@@ -27,8 +27,8 @@ export const init: Command = {
     'Creates a working Project: countersign.yaml, a signing key, a ledger, and the trust file to verify with.',
   positionals: '[DIR|PATH…]',
   details: [
-    'Environments, namespaces and registries are guessed from the files of the folder and from the current context of kubectl. No cluster',
-    'is asked. Existing files are not changed.',
+    'Environments, paths, namespaces and registries are guessed from the files of the folder and from the current context of kubectl.',
+    'Remote charts and bases are fetched for that, and pinned in countersign.lock. No cluster is asked. Other files are not changed.',
     'With --accept-existing, PATH… are the manifests to check, as for countersign check, and the Project may exist already.',
   ].join('\n'),
   flags: {
@@ -36,6 +36,7 @@ export const init: Command = {
       value: 'gitlab|github|pre-commit',
       help: 'write a job that checks each change; also for a folder that has a Project',
     },
+    offline: { help: 'fetch no remote charts and bases; their namespaces and registries are then missing' },
     ...ACCEPT_FLAGS,
   },
   first: ['ci', 'accept-existing', 'accept-new', 'env'],
@@ -55,10 +56,10 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const project = join(directory, PROJECT_FILE);
   const isThere = existsSync(project);
   if (isThere && ci === undefined) throw exists(project);
-  const { scope, lines, next } = isThere
-    ? { scope: scopeIn(project), lines: [], next: [] }
-    : await createProject(directory, project, io);
-  const job = ci === undefined ? [] : writeJob(directory, ci, scope, io);
+  const { scopes, lines, next } = isThere
+    ? { scopes: scopesIn(project), lines: [], next: [] }
+    : await createProject(directory, args, io);
+  const job = ci === undefined ? [] : writeJob(directory, ci, scopes, io);
   io.out([...lines, ...job, ...next, ''].join('\n'));
   return 0;
 }
@@ -67,14 +68,14 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
 async function accept(args: Args, io: Io): Promise<void> {
   const { acceptExisting } = await import('./accept.ts');
   await acceptExisting(args, io, async () => {
-    const { lines } = await createProject('.', PROJECT_FILE, io, allowingAccepted);
+    const { lines } = await createProject('.', args, io, allowingAccepted);
     io.out(`${lines.join('\n')}\n`);
   });
 }
 
-/** The result of creating a Project: the scope for a CI job, and the lines to print. */
+/** The result of creating a Project: the checks of a CI job, and the lines to print. */
 interface CreatedProject {
-  readonly scope: CheckScope;
+  readonly scopes: readonly CheckScope[];
   readonly lines: readonly string[];
   readonly next: readonly string[];
 }
@@ -82,24 +83,28 @@ interface CreatedProject {
 /** @param adapt changes the text of the Project before it is written */
 async function createProject(
   directory: string,
-  project: string,
+  args: Args,
   io: Io,
   adapt = (text: string): string => text,
 ): Promise<CreatedProject> {
-  const repository = await survey(directory, io, findInstallation());
+  const project = join(directory, PROJECT_FILE);
+  const repository = await survey(directory, args, io, findInstallation());
   const guesses = guess(repository);
   const state = await createState(directory, io);
   const version = newestVersion(findInstallation().policies, 'baseline');
   write(project, adapt(projectText(guesses, version, state)), 0o644);
-  const scope = scopeOf(guesses);
-  const command = nextCommand(directory, scope, repository.sightings.length === 0);
-  const lines = [...filesMade(directory, project), ...recordNotes(protectedNames(guesses), project)];
-  return { scope, lines, next: ['', `next: ${command}`] };
+  const command = nextCommand(directory, repository.sightings.length === 0);
+  const lines = [
+    ...filesMade(directory, project),
+    ...recordNotes(protectedNames(guesses), project),
+    ...unseenNotes(repository.unseen ?? []),
+  ];
+  return { scopes: [WHOLE], lines, next: ['', `next: ${command}`] };
 }
 
-/** The scope of a CI job for an existing Project. */
-const scopeIn = (project: string): CheckScope =>
-  scopeOf(findProject(project, openYamlReader(findInstallation().toolchain))?.project.environments ?? []);
+/** The checks of a CI job for an existing Project. */
+const scopesIn = (project: string): readonly CheckScope[] =>
+  scopesOf(findProject(project, openYamlReader(findInstallation().toolchain))?.project.environments ?? []);
 
 function directoryOf({ positionals: [directory = '.', more] }: Args): string {
   if (more !== undefined) throw new UsageError('more than one folder is given', 'countersign init [DIR]');

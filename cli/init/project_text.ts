@@ -36,6 +36,7 @@ function environmentLines(guess: Guess, isClusterScoped: boolean, packVersion: n
           '    # serve and audit then require --cluster NAME',
           `    cluster: ${scalar(cluster)}`,
         ]),
+    ...pathLines(guess),
     `    # ${originOfNamespaces(guess)}`,
     ...(namespaces.includes('kube-system')
       ? ['    # check evaluates kube-system, but the webhook never does, so that a cluster can recover']
@@ -60,6 +61,14 @@ function environmentLines(guess: Guess, isClusterScoped: boolean, packVersion: n
   ];
 }
 
+const pathLines = ({ checked, values }: Guess): readonly string[] => [
+  ...(checked === undefined
+    ? []
+    : ['    # what countersign check reads for this environment', `    paths: ${flow(checked)}`]),
+  ...(values === undefined ? [] : ['    # the values files of each chart', '    values:']),
+  ...Object.entries(values ?? {}).map(([chart, files]) => `      ${scalar(chart)}: ${flow(files)}`),
+];
+
 /** Used if no image was found: the rule needs a registry, and images without one come from here. */
 const DEFAULT_REGISTRY = 'docker.io';
 
@@ -76,7 +85,9 @@ const packLines = ({ registries }: Guess, packVersion: number): readonly string[
 
 const PATHS_SHOWN = 3;
 
-function originOf({ paths }: Guess): string {
+function originOf({ paths: named, declaredIn, checked }: Guess): string {
+  const paths = declaredIn === undefined ? named : [declaredIn, ...named];
+  if (paths.length === 0 && checked !== undefined) return 'for the files that no other environment has';
   if (paths.length === 0)
     return 'no folder or file of values is named after an environment, so this is the only one';
   return oneLine(`from ${firstFew(paths, PATHS_SHOWN)}`);

@@ -11,7 +11,7 @@ import type { Decision } from '../../engine/index.ts';
 import type { Args } from '../args.ts';
 import { criticalUntil } from '../check/accepted.ts';
 import { CHECK_FLAG_NAMES } from './accept_flags.ts';
-import { checkCommand, scopeFor } from './scope.ts';
+import { checkCommand, scopesOf } from './scope.ts';
 
 /** The renewed entries of one environment, and the Decision that `check` makes with them. */
 export interface RenewedEnvironment extends Renewal {
@@ -57,7 +57,7 @@ function rulesOf(rules: readonly string[]): string {
 
 /**
  * The commands that check the same objects with the accepted findings.
- * @param project given if the whole folder was checked: then each environment has a command of its own
+ * @param project given if the whole folder was checked
  */
 export function nextChecksText(args: Args, all: readonly RenewedEnvironment[], project?: Project): string {
   const flags = CHECK_FLAG_NAMES.filter((name) => name !== 'env' && args.has(name)).flatMap((name) => {
@@ -75,7 +75,9 @@ export function nextChecksText(args: Args, all: readonly RenewedEnvironment[], p
             shellWord(names.length > 1 ? 'all' : (names[0] ?? '')),
           ],
         ]
-      : names.map((name) => [checkCommand(scopeFor(name, project.environments))]);
+      : scopesOf(project.environments)
+          .filter(({ environment }) => environment === undefined || names.includes(environment))
+          .map((scope) => [checkCommand(scope)]);
   const files = [...new Set(all.map(({ file }) => file))];
   const lines = commands.map((command) => `    ${oneLine([...command, ...flags].join(' '))}\n`);
   const what = lines.length === 1 ? 'this check blocks' : 'these checks block';

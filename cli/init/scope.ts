@@ -1,31 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// Builds the `check` command that `init` suggests and writes into CI jobs: one environment, without the folders of the others.
-import { basename } from 'node:path/posix';
+// Builds the `check` commands that `init` suggests and writes into CI jobs. Together they check every environment.
 
 /** The environment to check, and the folders to leave out. */
 export interface CheckScope {
-  /** The environment; undefined if there is only one, which needs no flag. */
+  /** The environment; undefined if one check covers all. */
   readonly environment?: string;
   /** Folders that are named after other environments. Their objects would be denied in this one. */
   readonly excluded: readonly string[];
 }
 
-/** An environment, and its folders and files if they are known. */
 interface EnvironmentPaths {
   readonly name: string;
   readonly paths?: readonly string[];
 }
 
-/** The scope for the first environment, which has the strictest tier. Another one whose paths are unknown is assumed to have a folder. */
-export function scopeOf([first, ...others]: readonly EnvironmentPaths[]): CheckScope {
-  if (first === undefined || others.length === 0) return { excluded: [] };
-  const hasFolder = ({ name, paths }: EnvironmentPaths): boolean =>
-    paths === undefined || paths.some((path) => basename(path) === name);
-  return { environment: first.name, excluded: others.filter(hasFolder).map(({ name }) => name) };
-}
+/** The scope of a plain check. */
+export const WHOLE: CheckScope = { excluded: [] };
 
-export const scopeFor = (name: string, all: readonly EnvironmentPaths[]): CheckScope =>
-  scopeOf([...all.filter((one) => one.name === name), ...all.filter((one) => one.name !== name)]);
+/** One check is enough for one environment, and for environments that name their paths. Otherwise each has a check of its own. */
+export const scopesOf = (all: readonly EnvironmentPaths[]): readonly CheckScope[] =>
+  all.length < 2 || all.some(({ paths }) => paths !== undefined)
+    ? [WHOLE]
+    : all.map(({ name }) => scopeFor(name, all));
+
+/** For an environment without paths, each other one is assumed to have a folder of its name. */
+export function scopeFor(name: string, all: readonly EnvironmentPaths[]): CheckScope {
+  if (all.length < 2) return WHOLE;
+  const hasPaths = all.some((one) => one.name === name && one.paths !== undefined);
+  return {
+    environment: name,
+    excluded: hasPaths ? [] : all.map((one) => one.name).filter((other) => other !== name),
+  };
+}
 
 const word = (text: string): string => (/^[\w.-]+$/.test(text) ? text : JSON.stringify(text));
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lines that `init` prints after it has created a Project.
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type CheckScope, checkCommand } from './scope.ts';
+import { oneLine } from '../../base/escape/log.ts';
+import { firstFew, plural } from '../../base/text.ts';
 import { STATE } from './state.ts';
 
 /** One line about each new file. */
@@ -9,7 +11,21 @@ export const filesMade = (directory: string, project: string): readonly string[]
   `${project}: the Project; its comments say what was guessed`,
   `${join(directory, STATE, 'key.pem')}: the private key that signs records; keep it secret`,
   `${join(directory, STATE, 'trust.json')}: give this file to everybody who verifies records`,
+  ...[join(directory, 'countersign.lock')]
+    .filter(existsSync)
+    .map((lock) => `${lock}: pins the remote charts and bases; commit it`),
 ];
+
+const PARTS_SHOWN = 3;
+
+/** Says which parts the guesses know nothing about. */
+export const unseenNotes = (parts: readonly string[]): readonly string[] =>
+  parts.length === 0
+    ? []
+    : [
+        oneLine(`note: ${plural(parts.length, 'part')} could not be read: ${firstFew(parts, PARTS_SHOWN)}`),
+        'note: the Project may lack their namespaces and registries; countersign check --fetch says why they are missing',
+      ];
 
 /** A pod that breaks some rules, for a repository without manifests. */
 const EXAMPLE =
@@ -19,8 +35,8 @@ const EXAMPLE =
  * A command that works as it is printed.
  * @param isEmpty whether the repository has nothing to check
  */
-export function nextCommand(directory: string, scope: CheckScope, isEmpty: boolean): string {
+export function nextCommand(directory: string, isEmpty: boolean): string {
   const move = directory === '.' ? '' : `cd ${JSON.stringify(directory)} && `;
-  const command = checkCommand(scope);
+  const command = 'countersign check';
   return isEmpty ? `${move}echo '${EXAMPLE}' | ${command} -` : `${move}${command}`;
 }

@@ -3,6 +3,7 @@
 // - project.ts reads the file, with schema.ts. shape.ts and sections.ts have most of its types.
 // - These files check what a schema cannot, and have the types of their keys: people.ts, delivery.ts, actors.ts, record_sources.ts,
 //   on_call.ts, exemptions.ts, inventory.ts, retention.ts, ui.ts and duplicates.ts.
+// - values.ts has the two forms of an environment's Helm values.
 // - logins.ts finds the person behind a login, and job_users.ts the person who started a job.
 // - namespaces.ts and names.ts find the environment of a namespace.
 // - accepted.ts reads the file of accepted findings, trust.ts computes the trust digest, and oidc.ts shows id tokens to rules.

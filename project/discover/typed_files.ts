@@ -2,6 +2,7 @@
 // Adds non-Kubernetes files to a check: Dockerfiles, CI pipelines, Terraform plans and scan reports. A file is read only if a loaded rule
 // asks for its type in `custom.file_types`.
 import { lstatSync } from 'node:fs';
+import { plural } from '../../base/text.ts';
 import { EngineError, type Source } from '../../engine/index.ts';
 import {
   type Document,
@@ -91,6 +92,28 @@ export const missingFiles = (
       (type) =>
         `the rules for files of type ${type} evaluated nothing: name such a file beside the manifests`,
     );
+
+/** The shipped pack for each kind of file that people keep in a repository. */
+const PACKS: readonly (readonly [what: string, pack: string, types: readonly FileType[]])[] = [
+  ['Dockerfile', 'dockerfile', ['dockerfile']],
+  ['pipeline file', 'pipelines', ['github-workflow', 'gitlab-ci']],
+];
+
+/** Counts the Dockerfiles and pipelines of a searched folder that no loaded rule evaluates, and names the pack that would. */
+export function unevaluatedFiles(
+  { searched }: ReadSources,
+  policies: readonly Pick<Policy, 'rules'>[],
+): readonly string[] {
+  const closed = listed(searched?.leftOut ?? []).filter(
+    ({ reason }) => reason === 'name' || reason === 'hidden',
+  );
+  const paths = [...closed.map(({ path }) => path), ...(searched?.others ?? []).map(({ name }) => name)];
+  const [found, loaded] = [paths.map(fileTypeOfName), typesOf(policies)];
+  return PACKS.flatMap(([what, pack, types]) => {
+    const count = found.filter((type) => types.some((one) => one === type) && !loaded.has(type)).length;
+    return count === 0 ? [] : [`${plural(count, what)} not checked: add the pack "${pack}" (--pack ${pack})`];
+  });
+}
 
 const typesOf = (policies: readonly Pick<Policy, 'rules'>[]): Types =>
   new Set(policies.flatMap(({ rules }) => rules.flatMap((rule) => rule.fileTypes ?? [])));

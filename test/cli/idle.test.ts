@@ -348,7 +348,7 @@ const ALWAYS: Readonly<Record<string, string>> = {
   rollout: 'days env team-label without format all fail-on state project ledger',
   completion: '',
   fetch: 'update env project exclude repo version root lock plain-http allow-private token-service',
-  init: 'ci accept-existing accept-new env',
+  init: 'ci offline accept-existing accept-new env',
   explain: 'policy env project key state ledger plain-http allow-private token-service',
 };
 /** What a chart, an overlay or a source is rendered with: `refuseIdle` of cli/inputs says what becomes of them where there is none. */

@@ -68,7 +68,7 @@ process.env['COUNTERSIGN_SOURCE'] = join(
   folder,
   readdirSync(folder).find((name) => name.endsWith('.tgz')) ?? '',
 );
-const request = { scope: { excluded: [] }, template: () => '', existing: () => undefined };
+const request = { scopes: [{ excluded: [] }], template: () => '', existing: () => undefined };
 const config = join(shop, '.pre-commit-config.yaml');
 writeFileSync(config, preCommitJob({ ...request, source: undefined }).entry.text);
 expectHook('init --ci pre-commit, with the variable', 'run');

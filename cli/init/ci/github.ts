@@ -8,10 +8,13 @@ const ACTION = '.github/actions/countersign';
 const CHECKOUT = 'actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0';
 
 /** The composite action, and a workflow that uses it. */
-export function githubJob({ scope, source, template }: JobRequest): Job {
+export function githubJob({ scopes, source, template }: JobRequest): Job {
   const address = source === undefined ? `\${{ vars.${SOURCE_VARIABLE} }}` : npmAddress(source);
-  const inputs = inputLines(scope, address, 'with', '        ');
-  const addition = [`      - uses: ./${ACTION}`, ...inputs, ''].join('\n');
+  const steps = scopes.flatMap((scope) => [
+    `      - uses: ./${ACTION}`,
+    ...inputLines(scope, address, 'with', '        '),
+  ]);
+  const addition = [...steps, ''].join('\n');
   return {
     own: [{ path: `${ACTION}/action.yml`, text: template('github/action.yml') }],
     entry: { path: '.github/workflows/countersign.yml', text: `${WORKFLOW}${addition}` },

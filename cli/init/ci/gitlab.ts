@@ -20,9 +20,14 @@ workflow:
 `;
 
 /** The template of the component, and a pipeline that includes it. */
-export function gitlabJob({ scope, source, template, existing }: JobRequest): Job {
-  const inputs = inputLines(scope, source && npmAddress(source), 'inputs', '    ');
-  const include = ['include:', `  - local: ${TEMPLATE}`, ...inputs, ''].join('\n');
+export function gitlabJob({ scopes, source, template, existing }: JobRequest): Job {
+  const jobs = scopes.flatMap((scope) => [
+    `  - local: ${TEMPLATE}`,
+    ...inputLines(scope, source && npmAddress(source), 'inputs', '    ', {
+      'job-name': scope.environment && `countersign-${scope.environment}`,
+    }),
+  ]);
+  const include = ['include:', ...jobs, ''].join('\n');
   const pipeline = existing(PIPELINE);
   const hasWorkflow = /^workflow\s*:/m.test(pipeline ?? '');
   const note = hasWorkflow

@@ -38,7 +38,7 @@ export function ciNamed(name: string | undefined): CiName | undefined {
 export function writeJob(
   directory: string,
   ci: CiName,
-  scope: CheckScope,
+  scopes: readonly CheckScope[],
   { env }: Pick<Io, 'env'>,
   root = findInstallation().root,
 ): readonly string[] {
@@ -48,7 +48,7 @@ export function writeJob(
     return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : undefined;
   };
   const template = (path: string): string => readFileSync(join(root, 'deploy', path), 'utf8');
-  const job: Job = JOBS[ci]({ scope, source, template, existing });
+  const job: Job = JOBS[ci]({ scopes, source, template, existing });
   const { own, entry, addition, notes = [] } = job;
   const unsafe = [...own, entry].filter(({ path }) => FOREIGN_PACKAGE.test(existing(path) ?? ''));
   return [

@@ -14,7 +14,8 @@ export interface JobFile {
 }
 
 export interface JobRequest {
-  readonly scope: CheckScope;
+  /** One for each check that the job runs. */
+  readonly scopes: readonly CheckScope[];
   /** The commit of Countersign that the job installs. Without one, the job requires `SOURCE_VARIABLE`. */
   readonly source: GitSource | undefined;
   /** Reads one of our own templates, by its path below `deploy/`. */
@@ -40,8 +41,14 @@ export function inputLines(
   source: string | undefined,
   key: string,
   indent: string,
+  more: Readonly<Record<string, string | undefined>> = {},
 ): readonly string[] {
-  const inputs = Object.entries({ source, environment: scope.environment, flags: excludeFlags(scope) })
+  const inputs = Object.entries({
+    source,
+    environment: scope.environment,
+    flags: excludeFlags(scope),
+    ...more,
+  })
     .filter(([, value]) => value !== undefined && value !== '')
     .map(([name, value]) => `${indent}  ${name}: ${JSON.stringify(value)}`);
   return inputs.length === 0 ? [] : [`${indent}${key}:`, ...inputs];

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `init`: guesses a repository's environments from the names of its folders and of its Helm values files.
-import { fullName, type Tier, tierOf } from './tiers.ts';
+import { basename, dirname, join } from 'node:path/posix';
+import { byTier, fullName, type Tier, tierOf } from '../../../project/discover/tiers.ts';
+import type { StatedEnvironment } from './repository.ts';
 
 /** An environment that the names of folders and files show. */
 export interface NamedEnvironment {
@@ -8,6 +10,8 @@ export interface NamedEnvironment {
   readonly tier: Tier;
   /** The folders and files with that name, relative to the repository. */
   readonly paths: readonly string[];
+  /** The pipeline or helmfile that declares it. */
+  readonly declaredIn?: string;
 }
 
 /** Folders whose subfolders are environments, whatever they are called. */
@@ -22,18 +26,41 @@ const NAME = /^[A-Za-z0-9](?:[-._A-Za-z0-9]{0,62}[A-Za-z0-9])?$/;
 /** Names that mean an environment anywhere. Others, such as `test` and `local`, often mean something else. */
 const SURE = /^(?:prod|production|prd|staging|stage|stg|preprod|uat|qa|dev|development)$/;
 const VALUES = /^(?:values[-_.](?<after>.+)|(?<before>.+)[-_.]values)\.ya?ml$/;
+const OF_APPLICATIONS = /^(?:argo-?cd|argo|applications|(?:argo-?cd-)?apps)$/;
 const YAML = /\.ya?ml$/;
 
-/** The environments that these paths show, in the order production, staging, testing, development, other. */
-export function environmentsIn(paths: readonly string[]): readonly NamedEnvironment[] {
+/** The environments that these paths show or that files declare, in the order production, staging, testing, development, other. */
+export function environmentsIn(
+  paths: readonly string[],
+  stated: readonly StatedEnvironment[] = [],
+): readonly NamedEnvironment[] {
   const places = new Map(
-    paths.flatMap((path) => {
-      const found = environmentPathOf(path.split('/'));
-      return found === undefined ? [] : [found];
-    }),
+    paths.map((path) => environmentPathOf(path.split('/'))).filter((one) => one !== undefined),
   );
-  const groups = Map.groupBy(places, ([, name]) => fullName(name));
-  return [...groups.values()].map(mergeSpellings).sort(byTier);
+  const declared = stated
+    .filter(({ name }) => NAME.test(name))
+    .map(({ file, name }): EnvironmentPath => [file, name]);
+  const groups = Map.groupBy([...declared, ...places], ([, name]) => fullName(name));
+  return [...groups.values()]
+    .filter((group) => group.some((place) => declared.includes(place) || !isTopic(place, places, paths)))
+    .map((group) => mergeSpellings(group, declared))
+    .sort((a, b) => byTier(a, b) || (a.name < b.name ? -1 : 1));
+}
+
+/** A folder such as `apps/dev` among `apps/media` and `apps/network` holds a topic. An environment has a base or another one beside it. */
+function isTopic(
+  [path, name]: EnvironmentPath,
+  places: ReadonlyMap<string, string>,
+  paths: readonly string[],
+): boolean {
+  const parent = dirname(path);
+  const isHeld = HOLDS_ENVIRONMENTS.test(basename(parent)) || /^overlays?$/.test(basename(parent));
+  if (isHeld || YAML.test(path) || tierOf(name) === 'production') return false;
+  const bases = ['base', 'bases'].map((base) => join(parent, base, '/'));
+  return (
+    ![...places.keys()].some((other) => other !== path && dirname(other) === parent) &&
+    !paths.some((file) => bases.some((base) => file.startsWith(base)))
+  );
 }
 
 type EnvironmentPath = readonly [path: string, name: string];
@@ -45,8 +72,13 @@ function environmentPathOf(parts: readonly string[]): EnvironmentPath | undefine
   const folder = folders[index];
   if (folder !== undefined) return [folders.slice(0, index + 1).join('/'), folder];
   const name = valuesOf(parts.at(-1) ?? '', folders.at(-1) ?? '');
-  const isNamed = name !== undefined && NAME.test(name) && tierOf(name) !== undefined;
-  return isNamed ? [parts.join('/'), name] : undefined;
+  // In `web-prod-values.yaml`, the name of the chart comes first.
+  const words = name?.split('-') ?? [];
+  const first = words.findIndex((word) => /^(?:pre|non)$/.test(word) || tierOf(word) !== undefined);
+  const own = parts.includes(words.slice(0, first).join('-')) ? words.slice(first).join('-') : name;
+  return own !== undefined && NAME.test(own) && tierOf(own) !== undefined
+    ? [parts.join('/'), own]
+    : undefined;
 }
 
 function isEnvironment(name: string, parent: string): boolean {
@@ -59,17 +91,27 @@ function isEnvironment(name: string, parent: string): boolean {
 function valuesOf(file: string, folder: string): string | undefined {
   const { after, before } = VALUES.exec(file)?.groups ?? {};
   const isNamed = (folder === 'values' || HOLDS_ENVIRONMENTS.test(folder)) && YAML.test(file);
+  const word = /^(?:.+[-_.])?(?<word>[a-z]+)\.ya?ml$/.exec(file)?.groups?.['word'] ?? '';
+  // Applications of Argo CD are often in one folder, as `web-staging.yaml` and `web-prod.yaml`.
+  if (OF_APPLICATIONS.test(folder) && SURE.test(word) && (after ?? before) === undefined) return word;
   return after ?? before ?? (isNamed ? file.replace(YAML, '') : undefined);
 }
 
-/** Merges paths that spell one environment differently. The most frequent spelling becomes its name. */
-function mergeSpellings(places: readonly EnvironmentPath[]): NamedEnvironment {
-  const names = Map.groupBy(places, ([, name]) => name);
+/** Merges paths that spell one environment differently. Its name is the declared one, or else the most frequent spelling. */
+function mergeSpellings(
+  places: readonly EnvironmentPath[],
+  declared: readonly EnvironmentPath[],
+): NamedEnvironment {
+  const { stated = [], found = [] } = Object.groupBy(places, (one) =>
+    declared.includes(one) ? 'stated' : 'found',
+  );
+  const names = Map.groupBy(stated.length > 0 ? stated : found, ([, name]) => name);
   const [[name] = ['']] = [...names].sort(([, a], [, b]) => b.length - a.length);
-  return { name, tier: tierOf(name) ?? 'other', paths: places.map(([path]) => path).sort() };
+  const declaredIn = stated[0]?.[0];
+  return {
+    name,
+    tier: tierOf(name) ?? 'other',
+    paths: found.map(([path]) => path).sort(),
+    ...(declaredIn && { declaredIn }),
+  };
 }
-
-const ORDER: readonly Tier[] = ['production', 'staging', 'testing', 'development', 'other'];
-
-const byTier = (a: NamedEnvironment, b: NamedEnvironment): number =>
-  ORDER.indexOf(a.tier) - ORDER.indexOf(b.tier) || (a.name < b.name ? -1 : 1);

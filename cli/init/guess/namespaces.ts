@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `init`: guesses the kubectl context, the namespaces and the cluster of one environment.
+
+import { tierOf } from '../../../project/discover/tiers.ts';
 import type { KubeContext } from '../kubeconfig.ts';
 import type { NamedEnvironment } from './environments.ts';
 import type { ObjectHints } from './repository.ts';
-import { tierOf } from './tiers.ts';
 
 const NAMESPACE = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/;
 const CLUSTER = /^[A-Za-z0-9](?:[-._A-Za-z0-9]{0,251}[A-Za-z0-9])?$/;

@@ -5,30 +5,35 @@ import { type Document, imagesOf, readDocuments, type Source } from '../../../en
 import { type Scopes, scopesOf } from '../../../engine/record/listable.ts';
 import type { YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { registryOf } from '../../../project/discover/registries.ts';
-import type { ObjectHints } from '../guess/repository.ts';
+import type { ObjectHints, Provenance } from '../guess/repository.ts';
 
-/**
- * The namespaces and registries of each object in a source. An unreadable source gives an empty list: `check` reports its errors.
- * @param path the file or folder of the source, relative to the repository
- */
-export function sightingsIn(source: Source, path: string, reader: YamlReader): readonly ObjectHints[] {
+/** The namespace that charts are rendered for. An object in it goes wherever the chart is installed. */
+export const UNPLACED = 'countersign-unplaced';
+
+type Hints = Omit<ObjectHints, keyof Provenance>;
+
+/** The namespaces and registries of each object in a source. An unreadable source gives an empty list: `check` reports its errors. */
+export function sightingsIn(source: Source, reader: YamlReader): readonly Hints[] {
   try {
     const documents = readDocuments([{ ...source, isFound: true }], reader);
     const scopes = scopesOf(documents);
-    return documents.map((document) => sightingOf(document, path, scopes));
+    return documents.map((document) => sightingOf(document, scopes));
   } catch {
     return [];
   }
 }
 
-function sightingOf(document: Document, path: string, scopes: Scopes): ObjectHints {
+function sightingOf(document: Document, scopes: Scopes): Hints {
   const { id } = document;
-  // `scopes` is true for a kind that is known to be namespaced.
-  const isUnplaced = id !== undefined && id.namespace === undefined && scopes(id) === true;
+  // `scopes` is true for a kind that is known to be namespaced, and false for one that is known not to be.
+  const isNamespaced = id && scopes(id);
+  const isUnplaced = id?.namespace === UNPLACED || (id?.namespace === undefined && isNamespaced === true);
   return {
-    path,
-    namespaces: namespacesIn(document),
-    ...(isUnplaced ? { isUnplaced } : {}),
+    namespaces: namespacesIn(document)
+      .filter((name) => name !== UNPLACED)
+      .map((name) => name.replace(UNPLACED, 'default')),
+    ...(isUnplaced && { isUnplaced }),
+    ...(isNamespaced === false && id?.kind !== 'Namespace' && { isGlobal: true }),
     registries: [...new Set(imagesOf(document).flatMap((image) => registryOf(image) ?? []))],
   };
 }

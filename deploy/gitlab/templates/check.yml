@@ -3,7 +3,7 @@ spec:
   inputs:
     environment:
       default: ''
-      description: environment of countersign.yaml; may stay empty if there is only one
+      description: environment of countersign.yaml; empty checks all, if there is only one or they name their paths
     flags:
       default: ''
       description: more flags and paths for countersign check, such as --fail-on medium
@@ -40,10 +40,16 @@ spec:
     COUNTERSIGN_GIVEN_SOURCE: $[[ inputs.source ]]
     COUNTERSIGN_ENVIRONMENT: $[[ inputs.environment ]]
     COUNTERSIGN_FLAGS: $[[ inputs.flags ]]
+    COUNTERSIGN_CACHE: $CI_PROJECT_DIR/.countersign-cache
+  # The fetched charts and bases. Their content counts only if it has the digest that countersign.lock pins.
+  cache:
+    key: countersign
+    paths: [.countersign-cache/remotes]
+    when: always
   script:
     - $[[ inputs.install ]]
     - >-
-      countersign check ${COUNTERSIGN_ENVIRONMENT:+--env "$COUNTERSIGN_ENVIRONMENT"} $COUNTERSIGN_FLAGS
+      countersign check --fetch ${COUNTERSIGN_ENVIRONMENT:+--env "$COUNTERSIGN_ENVIRONMENT"} $COUNTERSIGN_FLAGS
       --format text --format gitlab-codequality=gl-code-quality-report.json
   artifacts:
     when: always

@@ -60,7 +60,7 @@ function jobFrom(ci: CiName, remote?: string): { readonly said: string; readonly
   git('init', '--quiet');
   git('commit', '--quiet', '--allow-empty', '--message', 'first');
   if (remote !== undefined) git('remote', 'add', 'origin', remote);
-  const said = writeJob(folder, ci, { excluded: [] }, { env: { PATH: process.env['PATH'] } }, root).join(
+  const said = writeJob(folder, ci, [{ excluded: [] }], { env: { PATH: process.env['PATH'] } }, root).join(
     '\n',
   );
   return { said, commit: git('rev-parse', 'HEAD') };
@@ -195,17 +195,17 @@ describe('the hook for pre-commit', () => {
   it('fetches a missing command from the repository of this installation', () => {
     const { commit } = jobFrom('pre-commit', `${REPOSITORY}?private_token=hunter2`);
     run(entryOf().replace('sh countersign', 'sh missing'), '-e', {});
-    expect(installed()).toBe(`exec --yes --package git+${REPOSITORY}#${commit} -- missing check\n`);
+    expect(installed()).toBe(`exec --yes --package git+${REPOSITORY}#${commit} -- missing check --fetch\n`);
   });
 
   it('otherwise runs the installed command, or the one from the variable', () => {
     expect(jobFrom('pre-commit').said).toContain('requires the variable COUNTERSIGN_SOURCE');
     const entry = entryOf();
-    expect(run(entry.replace(/check$/, '--version'), '-e', {})).toBe(0);
+    expect(run(entry.replace(/check --fetch$/, '--version'), '-e', {})).toBe(0);
     const missing = entry.replace('sh countersign', 'sh missing');
     expect([run(missing, '-e', {}) === 0, existsSync(join(folder, 'installed'))]).toEqual([false, false]);
     run(missing, '-e', { COUNTERSIGN_SOURCE: 'file.tgz' });
-    expect(installed()).toBe('exec --yes --package file.tgz -- missing check\n');
+    expect(installed()).toBe('exec --yes --package file.tgz -- missing check --fetch\n');
   });
 });
 
@@ -218,15 +218,25 @@ describe('init --ci', () => {
     expect(read('.gitlab-ci.yml')).toBe('test: {script: make}\n');
   });
 
-  it('checks the first of several environments, without the folders of the others', async () => {
-    for (const name of ['staging', 'production']) {
+  it('checks every environment in one job', async () => {
+    for (const [name, text] of Object.entries({ staging: POD, production: CONFIG })) {
       mkdirSync(join(folder, 'overlays', name), { recursive: true });
-      writeFileSync(join(folder, 'overlays', name, 'web.yaml'), CONFIG.replace('shop', name));
+      writeFileSync(join(folder, 'overlays', name, 'web.yaml'), text.replace('shop', name));
     }
-    const flags = '--exclude staging';
-    expect(await start('gitlab', CONFIG)).toContain(`countersign check --env production ${flags}\n`);
-    expect(yamlOf(read('.gitlab-ci.yml'))).toMatchObject([
-      { include: [{ local: '.gitlab/countersign.yml', inputs: { environment: 'production', flags } }] },
+    expect(await start('gitlab', CONFIG)).toContain('countersign check\n');
+    expect(runGitlab({ COUNTERSIGN_SOURCE: 'file.tgz' })).toBe(1);
+    expect(read('gl-code-quality-report.json')).toContain('overlays/staging/web.yaml');
+  }, 120_000);
+
+  it('writes a job for each environment of a Project without paths', async () => {
+    writeFileSync(
+      join(folder, 'countersign.yaml'),
+      'apiVersion: countersign.dev/v1alpha1\nkind: Project\nenvironments: [{name: a, tier: other}, {name: b, tier: other}]\n',
+    );
+    await start('gitlab', CONFIG);
+    expect(listAt(yamlOf(read('.gitlab-ci.yml'))[0], 'include')).toMatchObject([
+      { inputs: { environment: 'a', flags: '--exclude b', 'job-name': 'countersign-a' } },
+      { inputs: { environment: 'b', flags: '--exclude a', 'job-name': 'countersign-b' } },
     ]);
   });
 
@@ -261,7 +271,7 @@ describe('a job below the top of the repository', () => {
   it('gets a warning, because no service reads it there', () => {
     mkdirSync(join(folder, '.git'));
     const warnings = (directory: string): readonly string[] =>
-      writeJob(directory, 'gitlab', { excluded: [] }, { env: {} }).filter((line) =>
+      writeJob(directory, 'gitlab', [{ excluded: [] }], { env: {} }).filter((line) =>
         line.startsWith('warning'),
       );
     expect(warnings(join(folder, 'shop'))).toEqual([

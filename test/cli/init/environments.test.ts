@@ -37,6 +37,7 @@ describe('the environments of a repository', () => {
     'overlays/with-tls/a.yaml',
     'environments/base/a.yaml',
     'local/a.yaml',
+    'k8s/apps/dev/tools/a.yaml',
     'clusters/my cluster/a.yaml',
   ])('are not guessed from %s', (path) => {
     expect(environmentsIn([path])).toEqual([]);

@@ -26,11 +26,11 @@ describe('the guessed environments', () => {
     ];
     expect(guess({ paths: PATHS, sightings })).toEqual([
       {
-        ...{ name: 'prod', tier: 'production', paths: ['overlays/prod'] },
+        ...{ name: 'prod', tier: 'production', paths: ['overlays/prod'], checked: ['overlays/prod'] },
         ...{ namespaces: ['monitoring', 'shop'], registries: ['a.example', 'b.example'] },
       },
       {
-        ...{ name: 'dev', tier: 'development', paths: ['overlays/dev'] },
+        ...{ name: 'dev', tier: 'development', paths: ['overlays/dev'], checked: ['overlays/dev'] },
         ...{ namespaces: ['shop-dev'], registries: ['a.example', 'dev.example'] },
       },
     ]);
@@ -45,6 +45,43 @@ describe('the guessed environments', () => {
       { cluster: 'prod', namespaces: ['dns', 'shop'] },
       { cluster: 'kind-dev', namespaces: ['dns', 'shop'] },
     ]);
+  });
+
+  const pathsOf = (paths: readonly string[], ...sightings: ObjectHints[]): unknown =>
+    Object.fromEntries(guess({ paths, sightings }).map(({ name, checked }) => [name, checked]));
+
+  it('are the clusters of Flux, and not the folders that those apply', () => {
+    const applied = (cluster: string): ObjectHints => ({
+      ...at(`clusters/${cluster}/apps.yaml`, 'shop'),
+      targets: ['apps/prod'],
+    });
+    const paths = ['clusters/eu/apps.yaml', 'clusters/us/apps.yaml', 'apps/prod/a.yaml'];
+    expect(pathsOf(paths, applied('eu'), applied('us'))).toEqual({
+      eu: ['clusters/eu'],
+      us: ['clusters/us'],
+    });
+  });
+
+  it('get a source of Argo CD only if it serves no other environment', () => {
+    const applied = (path: string, name: string): ObjectHints => ({
+      ...at(path, name),
+      targets: [`overlays/${name}`],
+    });
+    expect(
+      pathsOf(PATHS, applied('one.yaml', 'prod'), applied('set.yaml', 'prod'), applied('set.yaml', 'dev')),
+    ).toEqual({
+      prod: ['one.yaml', 'overlays/prod'],
+      dev: ['overlays/dev'],
+    });
+  });
+
+  it('include production for what a single environment for trials does not have', () => {
+    expect(
+      pathsOf(PATHS.slice(1), at('overlays/dev', 'dev'), at('apps/a.yaml', 'a'), at('apps/b', 'b')),
+    ).toEqual({
+      production: ['apps'],
+      dev: ['overlays/dev'],
+    });
   });
 
   it('have the namespace of the current context if no object names one', () => {

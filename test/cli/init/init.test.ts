@@ -50,6 +50,8 @@ const pod = (image: string, namespace?: string): string =>
 const OVERLAYS = `  # from overlays/production
   - name: production
     tier: production
+    # what countersign check reads for this environment
+    paths: [charts, overlays/production, redis.yaml]
     # the namespaces that the manifests name
     namespaces: [acme, api, redis]
     # and the objects without a namespace: ClusterRole, CustomResourceDefinition, …; the webhook evaluates those of the whole cluster
@@ -79,6 +81,8 @@ const OVERLAYS = `  # from overlays/production
   # from overlays/staging
   - name: staging
     tier: staging
+    # what countersign check reads for this environment
+    paths: [overlays/staging]
     # the namespaces that the manifests name
     namespaces: [acme-staging]
     # warn: the webhook denies only what a change adds, so that what runs today can be scaled and restarted
@@ -115,6 +119,43 @@ describe('the Project of a new repository', () => {
     expect(await environments()).toBe(OVERLAYS);
   });
 
+  it('has the environments, namespaces and values that .gitlab-ci.yml deploys', async () => {
+    put('chart/Chart.yaml', 'apiVersion: v2\nname: api\nversion: 1.0.0\n');
+    put('chart/templates/pod.yaml', pod('{{ .Values.image }}', '"{{ .Release.Namespace }}"'));
+    put('deploy/one.yaml', 'image: one.example/api:2\n');
+    put('k8s/web.yaml', pod('two.example/web'));
+    put(
+      '.gitlab-ci.yml',
+      `.helm: {script: ['helm upgrade --install api ./chart -n "$NS" -f deploy/one.yaml']}
+live: {extends: .helm, environment: production, variables: {NS: shop-$CI_ENVIRONMENT_NAME}}
+trial: {environment: {name: staging, kubernetes: {namespace: trial}}, script: [!reference [.a, b], kubectl apply -f k8s/]}
+review: {environment: review/$CI_COMMIT_REF_SLUG, script: [./deploy]}
+`,
+    );
+    const lines = (await environments()).split('\n').map((line) => line.trim());
+    expect(lines.filter((line) => /^(?:- name: [ps]|paths|chart|namespaces|registries)/.test(line))).toEqual([
+      ...[
+        '- name: production',
+        'paths: [chart]',
+        'chart: [deploy/one.yaml]',
+        'namespaces: [shop-production]',
+      ],
+      'registries: [one.example]',
+      ...['- name: staging', 'paths: [k8s]', 'namespaces: [trial]', 'registries: [two.example]'],
+    ]);
+  });
+
+  it('takes no component for an environment, and says what it did not fetch', async () => {
+    put('overlays/dev/kustomization.yaml', 'kind: Component\n');
+    put('web/kustomization.yaml', 'resources: [https://git.example/web.git//base?ref=v1]\n');
+    const { exit, out } = await countersign(['init', folder, '--offline']);
+    expect({ exit, names: read('countersign.yaml').match(/^ {2}- name: .*/gm) }).toEqual({
+      exit: 0,
+      names: ['  - name: production'],
+    });
+    expect(out).toContain('note: 1 part could not be read: ');
+  });
+
   it('can accept records once the comments at its end are removed', async () => {
     await environments();
     put(
@@ -130,7 +171,7 @@ describe('the Project of a new repository', () => {
     ]);
   });
 
-  it('ignores unreadable files, and files that say nothing about deployments', async () => {
+  it('reads large files, and ignores unreadable files and installed packages', async () => {
     put('broken.yaml', 'a: [\n');
     put('large.yaml', `# ${'x'.repeat(2 ** 20)}\n${pod('a.example/web', 'large')}`);
     put('node_modules/other/pod.yaml', pod('b.example/web', 'other'));
@@ -144,7 +185,8 @@ describe('the Project of a new repository', () => {
     try {
       expect(await environments()).toContain('namespaces: [');
       expect(read('countersign.yaml')).toMatch(/\bweb\b/);
-      expect(read('countersign.yaml')).not.toMatch(/large|b\.example/);
+      expect(read('countersign.yaml')).toContain('namespaces: [large, web]');
+      expect(read('countersign.yaml')).not.toMatch(/[bc]\.example/);
     } finally {
       chmodSync(join(folder, 'closed'), 0o700);
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// For `init`: recognises the tier of an environment, such as production or staging, from the words in its name.
-import type { Environment } from '../../../engine/config/project.ts';
+// Recognises the tier of an environment, such as production or staging, from the words in its name.
+import type { Environment } from '../../engine/config/project.ts';
 
 export type Tier = Environment['tier'];
 
@@ -46,3 +46,9 @@ export const fullName = (name: string): string =>
   splitName(name)
     .map((part) => WORDS.get(part)?.[1] ?? part)
     .join('-');
+
+const ORDER: readonly Tier[] = ['production', 'staging', 'testing', 'development', 'other'];
+
+/** Sorts the strictest tier first. */
+export const byTier = (a: { readonly tier: Tier }, b: { readonly tier: Tier }): number =>
+  ORDER.indexOf(a.tier) - ORDER.indexOf(b.tier);
