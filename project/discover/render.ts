@@ -64,8 +64,10 @@ export async function renderContained(
 
 /** Merges the files that the search found with those that GitOps sources apply. `deliveredBy` lists the GitOps sources of each file. */
 function joined(found: readonly Source[], applied: readonly Source[]): readonly Source[] {
+  const isFound = new Set(found);
   return [...Map.groupBy([...found, ...applied], ({ name }) => resolve(name)).values()].flatMap((same) => {
-    const deliveredBy = same.flatMap((one) => one.deliveredBy ?? []);
+    // A found file has the list of an earlier reading, if the folder is read again after a download.
+    const deliveredBy = same.flatMap((one) => (isFound.has(one) ? [] : (one.deliveredBy ?? [])));
     // Changed in place: `bytes` may be a lazy getter, and a copy would read the file at once.
     return same
       .slice(0, 1)

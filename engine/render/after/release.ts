@@ -49,7 +49,7 @@ export async function postRender(
   { source, yaml, send }: PostProcessingTools,
 ): Promise<RenderResponse> {
   if (isBlank(response)) return response;
-  refuseBombsIn(renderers, at.file, yaml);
+  refuseBombs(renderers, at, yaml);
   const documents = readDocuments([source], yaml);
   // A piece is the output of one template. A hook is an object with `helm.sh/hook`, which Helm applies apart from the others.
   const pieces = piecesOf(response);
@@ -88,6 +88,16 @@ export async function postRender(
   const leftOut = lost.map((one) => `the post-renderers remove or rename ${nameOf(one)}`);
   const warnings = [...response.warnings, ...(isUnstated ? [UNSTATED] : []), ...leftOut];
   return { ...response, ...result, warnings };
+}
+
+/** Kustomize has no limit for the aliases in a patch. @throws {EngineError} INPUT_*, at the post-renderers */
+function refuseBombs(renderers: readonly KustomizeChange[], location: Location, yaml: YamlReader): void {
+  try {
+    refuseBombsIn(renderers, location.file, yaml);
+  } catch (cause) {
+    if (!(cause instanceof EngineError)) throw cause;
+    throw new EngineError(cause.code, `a patch of the post-renderers: ${cause.message}`, { location, cause });
+  }
 }
 
 const isBlank = ({ stream }: Pick<RenderResponse, 'stream'>): boolean =>

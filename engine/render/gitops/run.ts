@@ -20,6 +20,8 @@ interface Use {
   readonly document: Document;
   readonly keys: readonly string[];
   readonly text: string;
+  /** Set in an embedded values file that gets no stand-in, so that the release which reads it cannot tell that it is unknown. */
+  readonly isLost?: boolean;
 }
 
 interface Built {
@@ -46,7 +48,8 @@ export async function renderPlan(
     ...(hasStandIn ? usesIn(rendered, yaml).filter(({ text }) => text.includes(STAND_IN)) : []),
   ];
   const use = all.find(
-    ({ document, keys }) => !isSecretValue(document, keys) && !(mayLack && isHarmless(keys)),
+    ({ document, keys, isLost }) =>
+      isLost || !(isSecretValue(document, keys) || (mayLack && isHarmless(keys))),
   );
   if (use === undefined) return rendered;
   const field = JSON.stringify(use.keys.filter(Boolean).join('.'));
@@ -128,7 +131,13 @@ async function withVariables(
     (name) =>
       `variable ${JSON.stringify(name)} is not set: Flux 2.9 refuses that, and older versions leave it empty`,
   );
-  return { rendered: { ...rendered, warnings: [...rendered.warnings, ...warnings] }, uses };
+  return {
+    rendered: { ...rendered, warnings: [...rendered.warnings, ...warnings] },
+    uses: uses.map((use) => ({
+      ...use,
+      isLost: /\.ya?ml$/.test(use.keys[1] ?? '') && substitute[use.name] !== STAND_IN,
+    })),
+  };
 }
 
 /** Each use of a variable, in the objects in which Flux replaces them. */

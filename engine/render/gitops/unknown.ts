@@ -30,8 +30,12 @@ const DECIDING =
 
 export const isText = (keys: Keys): boolean => keys.some((key) => TEXTS.test(key));
 
-export const isHarmless = (keys: Keys): boolean =>
-  !keys.some((key) => DECIDING.test(key)) && (isText(keys) || HARMLESS.test(keys.at(-1) ?? ''));
+export function isHarmless(keys: Keys): boolean {
+  // The names of environment variables and of entries of data decide nothing, unlike those of annotations.
+  const end = keys.findIndex((key) => TEXTS.test(key) && !/annotations$/i.test(key));
+  const fields = end < 0 ? keys : keys.slice(0, end);
+  return !fields.some((key) => DECIDING.test(key)) && (isText(keys) || HARMLESS.test(keys.at(-1) ?? ''));
+}
 
 /** Whether a value is one of a Secret, which neither rules nor digests see. */
 export const isSecretValue = ({ id }: Document, [first]: Keys): boolean =>

@@ -1,0 +1,5 @@
+resources: [release.yaml]
+configurations: [names.yaml]
+configMapGenerator:
+  - name: values
+    files: [values.yaml=../../shared.yaml]
