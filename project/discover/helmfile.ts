@@ -22,7 +22,7 @@ import { type Direct, delivered, refusalOf } from './rendering.ts';
 import type { FolderContents } from './search.ts';
 import { chartJob, type ManifestReadOptions } from './settings.ts';
 
-export interface RenderedHelmfiles {
+interface RenderedHelmfiles {
   /** One for each release that was rendered or has an error. */
   readonly releases: readonly Direct[];
   /** The releases and helmfiles without a rendering. */
@@ -140,10 +140,12 @@ async function outcomeOf(
 ): Promise<Outcome> {
   const { file } = listed;
   const covered: string[] = [];
+  let isPlanned = false;
   try {
     if ('failure' in listed) throw listed.failure;
     if ('gaps' in listed) return { unchecked: partsOf(names.part, listed.gaps) };
     const plan = await planRelease(listed.release, file, context, (path) => covered.push(path));
+    isPlanned = true;
     const stream = await renderPlan(plan, by);
     const rendered = asRelease(stream, plan, names, file);
     const manifests =
@@ -156,7 +158,9 @@ async function outcomeOf(
     const at = listed.entry?.at() ?? { file, line: 1, column: 1 };
     const cause = 'release' in listed ? explainedBy(listed.release.gaps, error) : error;
     const refusal = cause instanceof GapError ? asError(cause.gap) : placed(refusalOf(cause), at);
-    if (!by.mayLack || !(cause instanceof GapError || refusal.code === 'RENDER_REMOTE'))
+    // A chart that is not fetched leaves its release not checked. A missing remote base is an error, as in any overlay.
+    const isUnfetched = refusal.code === 'RENDER_REMOTE' && !isPlanned;
+    if (!by.mayLack || !(cause instanceof GapError || isUnfetched))
       return {
         direct: { folder: file, kind: 'charts', rendered: [], refusals: [forRelease(refusal, names, at)] },
         covered,

@@ -23,7 +23,7 @@ import { placesIn } from './lines.ts';
 import { type Release, releaseScope } from './releases.ts';
 import { isTemplateFile, runIfTemplate } from './templates.ts';
 
-export interface Steps {
+interface Steps {
   readonly steps: readonly ValueStep[];
   readonly gaps: readonly Gap[];
 }
