@@ -12,7 +12,7 @@ export interface Surroundings {
   /** The clock. Default: the time of the machine. */
   readonly now?: () => Date;
   /**
-   * Environment variables, for credentials of registries and for the cache of compiled policies. Default: none, so that nothing around the
+   * Environment variables, for credentials of registries and for the cache of policies and renderings. Default: none, so that nothing around the
    * program changes a result. Pass `process.env` to act as the command does. If no proxy variable is among them, those of the process count.
    */
   readonly env?: Readonly<Record<string, string | undefined>>;

@@ -29,23 +29,33 @@ const FORMAT = { extension: 'rendering', heading: 'countersign rendering cache 1
 const DISK_BYTES = 512 * MIB;
 const MEMORY_BYTES = 128 * MIB;
 
-/** The answers of this process, the least recently used first. A command reads a folder once for each environment and round of fetching. */
-const remembered = { answers: new Map<string, Uint8Array>(), bytes: 0 };
+/** Answers by their keys, the least recently used first. */
+interface Memory {
+  readonly answers: Map<string, Uint8Array>;
+  bytes: number;
+}
 
-export function openAnswerCache(toolchain: string, { folder }: CacheSettings): AnswerCache {
+/** All renderers share one memory, because a command reads a folder once for each environment and each round of fetching. */
+const OF_PROCESS: Memory = { answers: new Map(), bytes: 0 };
+
+export function openAnswerCache(
+  toolchain: string,
+  { folder }: CacheSettings,
+  memory = OF_PROCESS,
+): AnswerCache {
   const program = lazily(() => digestOfArtefact(toolchain, 'render'));
   const disk = lazily(() => folder && openFileCache({ maxBytes: DISK_BYTES, ...folder }, FORMAT));
   let hasGrown = false;
   return {
     answer: async (request, laterMs, run) => {
       const key = `${program()} ${laterMs} ${hash('sha256', request)}`;
-      const known = remembered.answers.get(key) ?? disk()?.read([key]);
-      if (known !== undefined) return remember(key, known);
+      const known = memory.answers.get(key) ?? disk()?.read([key]);
+      if (known !== undefined) return remember(key, known, memory);
       const answer = await run();
       if (!isLasting(answer)) return answer;
       disk()?.write([key], answer);
       hasGrown = true;
-      return remember(key, answer);
+      return remember(key, answer, memory);
     },
     trim: () => {
       if (hasGrown) disk()?.evict();
@@ -60,17 +70,17 @@ function isLasting(answer: Uint8Array): boolean {
   return dependsOn === 'nothing' || (dependsOn === 'chance' && error === undefined);
 }
 
-function remember(key: string, answer: Uint8Array): Uint8Array {
-  const { answers } = remembered;
+function remember(key: string, answer: Uint8Array, memory: Memory): Uint8Array {
+  const { answers } = memory;
   const forget = (old: string): void => {
-    remembered.bytes -= answers.get(old)?.length ?? 0;
+    memory.bytes -= answers.get(old)?.length ?? 0;
     answers.delete(old);
   };
   forget(key);
   answers.set(key, answer);
-  remembered.bytes += answer.length;
+  memory.bytes += answer.length;
   for (const old of answers.keys()) {
-    if (remembered.bytes <= MEMORY_BYTES) break;
+    if (memory.bytes <= MEMORY_BYTES) break;
     forget(old);
   }
   return answer;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The benchmark against Conftest and OPA:
-//   npm run bench -- [first] [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [drift]
+//   npm run bench -- [first] [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [drift] [releases] [overlays]
 //     [--objects 10,1000,10000] [--runs 5] [--requests 4000]
-//     [--connections 16,64] [--records 1000000] [--ledger DIR]
+//     [--connections 16,64] [--records 1000000] [--ledger DIR] [--releases 100] [--charts DIR] [--overlays DIR]
 // Exit code 0 when it ran and both sides gave the same answers, 1 when they did not, 77 where Go is missing. Whether a target was
 // reached does not change the exit code: a benchmark is read, it is no test.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -18,6 +18,7 @@ import { benchEvaluate } from './evaluate.ts';
 import { benchFirstAnswer } from './first.ts';
 import { benchLedger } from './ledger.ts';
 import { buildPeers } from './peers.ts';
+import { benchRender } from './render.ts';
 import { benchShipped } from './shipped.ts';
 import { benchSources } from './sources.ts';
 import { benchToolchain } from './toolchain.ts';
@@ -35,6 +36,8 @@ const PARTS = [
   'ledger',
   'sources',
   'drift',
+  'releases',
+  'overlays',
 ];
 
 interface Settings {
@@ -45,6 +48,9 @@ interface Settings {
   readonly records: number;
   readonly ledger?: string;
   readonly connections: readonly number[];
+  readonly releases: number;
+  readonly charts: string | undefined;
+  readonly overlays: string | undefined;
 }
 
 function settings(): Settings {
@@ -57,19 +63,25 @@ function settings(): Settings {
       records: { type: 'string', default: '10000000' },
       ledger: { type: 'string' },
       connections: { type: 'string', default: '16,64' },
+      releases: { type: 'string', default: '100' },
+      charts: { type: 'string' },
+      overlays: { type: 'string' },
     },
   });
   const sizes = values.objects.split(',').map(Number);
   const connections = values.connections.split(',').map(Number);
   const [runs, requests, records] = [Number(values.runs), Number(values.requests), Number(values.records)];
+  const releases = Number(values.releases);
   const unknown = positionals.filter((part) => !PARTS.includes(part));
   if (unknown.length > 0) throw new Error(`unknown part ${unknown.join(', ')}: ${PARTS.join(' or ')}`);
   if (
-    ![...sizes, ...connections, runs, requests, records].every(
+    ![...sizes, ...connections, runs, requests, records, releases].every(
       (number) => Number.isInteger(number) && number > 0,
     )
   )
-    throw new Error('--objects, --runs, --requests, --records and --connections take whole numbers above 0');
+    throw new Error(
+      '--objects, --runs, --requests, --records, --releases and --connections take whole numbers above 0',
+    );
   return {
     parts: positionals.length === 0 ? PARTS : positionals,
     sizes,
@@ -78,6 +90,9 @@ function settings(): Settings {
     records,
     ...(values.ledger === undefined ? {} : { ledger: values.ledger }),
     connections,
+    releases,
+    charts: values.charts,
+    overlays: values.overlays,
   };
 }
 
@@ -101,6 +116,8 @@ async function main(): Promise<void> {
   if (parts.includes('ledger')) tables.push(await benchLedger({ ...asked, directory, print }));
   if (parts.includes('sources')) tables.push(await benchSources(directory));
   if (parts.includes('drift')) tables.push(await benchDrift(join(directory, 'drift')));
+  if (parts.includes('releases') || parts.includes('overlays'))
+    tables.push(await benchRender(parts, { ...asked, directory }));
   if (parts.includes('check') || parts.includes('webhook'))
     tables.push(...(await againstPeers({ ...asked, directory })));
   print(`\n${tables.join('\n')}`);

@@ -2,7 +2,7 @@
 // Many renderings at once, and the cache of their answers.
 import { chmodSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { threadsThatFit } from '../../../base/threads/capacity.ts';
 import { MIB } from '../../../base/units.ts';
 import { openAnswerCache } from '../../../engine/render/cache.ts';
@@ -77,15 +77,15 @@ describe('the cache of renderings', () => {
     toolVersion: '1',
     maxBytes,
   });
-  const ask = async (open: typeof openAnswerCache, folder: string, request: string, stream: string) => {
-    const cache = open(frame.toolchain, { folder: folderOf(folder) });
+  /** Asks as a new process does: without answers in memory. */
+  const ask = async (folder: string, request: string, stream: string) => {
+    const cache = openAnswerCache(
+      frame.toolchain,
+      { folder: folderOf(folder) },
+      { answers: new Map(), bytes: 0 },
+    );
     const answer = await cache.answer(Buffer.from(request), 0, async () => answerOf(STEADY, stream));
     return Buffer.from(answer).toString().split('}')[1];
-  };
-  /** The cache as a new process has it: without answers in memory. */
-  const restarted = async (): Promise<typeof openAnswerCache> => {
-    jest.resetModules();
-    return (await import('../../../engine/render/cache.ts')).openAnswerCache;
   };
 
   it.each([
@@ -111,21 +111,21 @@ describe('the cache of renderings', () => {
   });
 
   it('answers a later process from private files, but not from damaged or open ones', async () => {
-    await ask(openAnswerCache, 'disk', 'request', 'first');
+    await ask('disk', 'request', 'first');
     const file = join(place.path('disk'), readdirSync(place.path('disk'))[0] ?? '');
     expect([place.path('disk'), file].map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o600]);
-    expect(await ask(await restarted(), 'disk', 'request', 'new')).toBe('first');
+    expect(await ask('disk', 'request', 'new')).toBe('first');
     writeFileSync(file, readFileSync(file, 'latin1').replace('first', 'fault'), 'latin1');
-    expect(await ask(await restarted(), 'disk', 'request', 'second')).toBe('second');
+    expect(await ask('disk', 'request', 'second')).toBe('second');
     chmodSync(file, 0o644);
-    expect(await ask(await restarted(), 'disk', 'request', 'third')).toBe('third');
+    expect(await ask('disk', 'request', 'third')).toBe('third');
   });
 
   it('takes nothing from a folder with the mode of a checkout', async () => {
-    await ask(openAnswerCache, 'own', 'planted', 'clean');
+    await ask('own', 'planted', 'clean');
     cpSync(place.path('own'), place.path('checkout'), { recursive: true });
     chmodSync(place.path('checkout'), 0o755);
-    expect(await ask(await restarted(), 'checkout', 'planted', 'real')).toBe('real');
+    expect(await ask('checkout', 'planted', 'real')).toBe('real');
   });
 
   it('stays within its size', async () => {
