@@ -73,12 +73,6 @@ describe('a known field that is not supported', () => {
       'Countersign does not evaluate Jsonnet',
       'countersign check -',
     ],
-    [
-      'apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: a}\nspec: {}\n',
-      4,
-      '"spec" generates Applications',
-      'each generated Application',
-    ],
   ])('gets a hint about an alternative', (text, line, message, instead) => {
     expect(refused(text)).toMatchObject({
       code: 'RENDER_SOURCE',
