@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Renders a Helm chart: collects its files and dependencies, and sends them to Helm.
+import { existsSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
+import type { Location } from '../error.ts';
+import type { YamlReader } from '../toolchain/yaml.ts';
 import { postRender } from './after/index.ts';
 import { refuseAliasBomb } from './aliases.ts';
 import { uncheckedOf, withDependencies } from './dependencies/index.ts';
+import { listOf } from './dependencies/list.ts';
 import { firstEncodingError } from './failure/blame.ts';
 import { renderFailure, type ToUserPath, withMissingChartsHint } from './failure/tool.ts';
 import { valuesError } from './failure/values.ts';
@@ -29,9 +33,10 @@ export async function prepareChart(
 ): Promise<SourceRendering> {
   const reader = withIncluded(openRootedReader(chart.root, chart.artifact), chart.included);
   const isArchive = reader.kindOf(chart.path) === 'file';
+  const own = isArchive ? [] : reader.folder(chart.path);
   const { parts, gaps } = isArchive
     ? { parts: [{ path: basename(chart.path), bytes: reader.file(chart.path) }], gaps: [] }
-    : withDependencies(withDefaults(reader.folder(chart.path), chart.defaults), chart.path, {
+    : withDependencies(withDefaults(own, chart.defaults), chart.path, {
         reader,
         yaml: options.yaml,
         find: options.find ?? findNothing,
@@ -57,9 +62,13 @@ export async function prepareChart(
   if (helm.includeCrds === undefined)
     await refuseInCrds(files, withCrds, { path: chart.path, nameOf, yaml: options.yaml });
   const { after } = chart;
+  const folder = asFolder(files, isArchive);
   const trace = traceChart({
     path: chart.path,
-    ...asFolder(files, isArchive),
+    ...folder,
+    packed: chart.foreign === undefined ? [...folder.packed, ...addedTo(folder.parts, chart.path)] : [''],
+    entryOf: (subchart) => entryOf(subchart, chart, own, options.yaml),
+    valuesSlot: chart.valuesSlot,
     values: helm.values,
     ...(chart.defaults === undefined ? {} : { defaults: chart.defaults.path }),
     ...(helm.valuesFiles === undefined ? {} : { valuesFiles: helm.valuesFiles }),
@@ -92,6 +101,25 @@ export async function prepareChart(
     finish: after && ((response, by) => postRender(response, after, by)),
     trace,
   };
+}
+
+/** The folders of subcharts that the chart gets from elsewhere. */
+const addedTo = (parts: readonly RenderFile[], chart: string): readonly string[] =>
+  [...new Set(parts.flatMap(({ path }) => /^charts\/[^/]+\//.exec(path) ?? []))].filter(
+    (folder) => !existsSync(join(chart, folder)),
+  );
+
+/** The place in the user's files that brings a fetched chart, or a subchart. A packed chart stands for itself. */
+function entryOf(
+  subchart: string | undefined,
+  { path, foreign }: ChartSource,
+  parts: readonly RenderFile[],
+  yaml: YamlReader,
+): Location | undefined {
+  if (foreign !== undefined) return foreign.at;
+  const listed = listOf(parts, path, yaml)?.dependencies.find(({ name }) => name === subchart);
+  const file = parts.some((part) => part.path === 'Chart.yaml') ? join(path, 'Chart.yaml') : path;
+  return listed?.at ?? { file, line: 1, column: 1 };
 }
 
 const partBelow =

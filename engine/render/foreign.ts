@@ -1,21 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gives the results and errors of a rendering the names that the user knows. Fetched content lies in the cache, whose paths mean nothing
 // in a report, so they are replaced with the name of the remote.
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { EngineError, type Location } from '../error.ts';
-import type { Trace } from '../manifest/index.ts';
+import type { Trace, TracedLocation } from '../manifest/index.ts';
+import { KUSTOMIZATIONS } from './recognise.ts';
 import { realPath, shownPath } from './root.ts';
 import type { Foreign, RenderedStream } from './source.ts';
 
 /** A chart or folder on the disk, which may be fetched. */
-export interface Named {
+interface Named {
   readonly path: string;
   readonly root: string;
   readonly foreign?: Foreign;
 }
 
 /** Replaces the paths of the cache in a text. */
-export type Rename = (text: string) => string;
+type Rename = (text: string) => string;
 
 const ARCHIVE = /\.(?:tgz|tar\.gz)$/;
 
@@ -67,7 +69,11 @@ export function placed(error: EngineError, source: Named): EngineError {
   if (foreign === undefined && (error.location !== undefined || error.code.startsWith('INPUT_')))
     return error;
   const rename = renameOf(source);
-  const at = foreign?.at ?? { file: rename(path), line: 1, column: 1 };
+  const at = foreign?.at ?? {
+    file: rename(foreign === undefined ? mainFileOf(path) : path),
+    line: 1,
+    column: 1,
+  };
   const moved = ({ message, location }: { readonly message: string; readonly location?: Location }) => {
     if (location !== undefined && rename(location.file) === location.file)
       return { message: rename(message), location };
@@ -84,6 +90,10 @@ export function placed(error: EngineError, source: Named): EngineError {
   });
 }
 
+/** The file that stands for a chart or overlay in an error that is about all of it, such as a time-out. */
+const mainFileOf = (path: string): string =>
+  ['Chart.yaml', ...KUSTOMIZATIONS].map((name) => join(path, name)).find((file) => existsSync(file)) ?? path;
+
 function renamed(rendered: RenderedStream, named: Named): RenderedStream {
   const { source, warnings, unstable, unchecked } = rendered;
   const { origins = [], rendering, trace } = source;
@@ -94,6 +104,7 @@ function renamed(rendered: RenderedStream, named: Named): RenderedStream {
     source: {
       ...source,
       name: rename(source.name),
+      ...(at && { referredAt: at }),
       origins: origins.map((origin) => ({ ...origin, file: rename(origin.file) })),
       ...(rendering && {
         rendering: { ...rendering, path: rename(rendering.path), values: rendering.values.map(rename) },
@@ -129,9 +140,10 @@ export const renamedTrace =
     return { ...shown(found, rename), source: location.source };
   };
 
-const shown = ({ source, decidedBy, ...location }: Location, rename: Rename): Location => ({
+const shown = ({ source, decidedBy, slot, ...location }: TracedLocation, rename: Rename): TracedLocation => ({
   ...location,
   file: rename(location.file),
   ...(source === undefined ? {} : { source: rename(source) }),
   ...(decidedBy && { decidedBy: { ...decidedBy, file: rename(decidedBy.file) } }),
+  ...(slot && { slot: { ...slot, file: rename(slot.file) } }),
 });

@@ -1,7 +1,7 @@
 import type { EngineError, Location } from '../error.ts';
 import type { Finding } from '../evaluate/decide/finding.ts';
 import type { UncheckedPart } from '../evaluate/decide/parts.ts';
-import type { Source } from '../manifest/index.ts';
+import type { Slot, Source } from '../manifest/index.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import type { PostRendering } from './after/index.ts';
 import type { FileSelection } from './folder.ts';
@@ -47,6 +47,8 @@ export interface ChartSource {
   readonly root: string;
   readonly foreign?: Foreign;
   readonly job: Omit<HelmJob, 'archive'>;
+  /** The place at which a fix adds values, if the job has none that it can write to. */
+  readonly valuesSlot?: Slot;
   /** Reads a file that `--set-file` names. */
   readonly readGiven?: (path: string) => Uint8Array;
   /** The file that replaces the values.yaml of the chart. */

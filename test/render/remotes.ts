@@ -52,8 +52,8 @@ export async function remotesFault(helm: string, kustomize: string): Promise<str
   const run = async (program: string, ...args: readonly string[]): Promise<string> =>
     (await promisify(execFile)(program, args, { cwd, env: { PATH: process.env['PATH'], HOME: home } }))
       .stdout;
-  const ours = (path: string): Promise<string> =>
-    run(process.execPath, LAUNCHER, 'render', path, '--fetch', '--namespace', 'default');
+  const ours = (...args: readonly string[]): Promise<string> =>
+    run(process.execPath, LAUNCHER, 'render', '--fetch', ...args);
   try {
     for (const version of ['1.1.0', '2.0.0']) web.add('db', version, DB);
     const served = {
@@ -86,7 +86,10 @@ export async function remotesFault(helm: string, kustomize: string): Promise<str
     const real = await run(helm, 'template', 'chart');
     rmSync(join(cwd, 'chart/charts'), { recursive: true });
     web.add('db', '1.2.0', DB);
-    const [mine, theirs] = [overlay, [await ours('chart'), real]].find(([one, other]) => one !== other) ?? [];
+    const [mine, theirs] =
+      [overlay, [await ours('chart', '--namespace', 'default'), real]].find(
+        ([one, other]) => one !== other,
+      ) ?? [];
     return mine === undefined ? undefined : `the real tool prints\n${theirs}\ncountersign prints\n${mine}`;
   } finally {
     await Promise.all([git.close(), web.close()]);

@@ -10,7 +10,7 @@ import type { FindRemote } from '../remote.ts';
 import { contentOf, type Dependency, listOf, textOf } from './list.ts';
 import { type Gap, withEmptyCharts } from './missing.ts';
 
-export interface DependencyOptions {
+interface DependencyOptions {
   readonly reader: RootedReader;
   readonly yaml: YamlReader;
   readonly find: FindRemote;
@@ -21,7 +21,7 @@ export interface DependencyOptions {
 }
 
 /** The files of a chart with its dependencies, and the dependencies that could not be had. */
-export interface CompletedChart {
+interface CompletedChart {
   readonly parts: readonly RenderFile[];
   readonly gaps: readonly Gap[];
 }

@@ -59,7 +59,7 @@ export function chartSourceOf(entry: Entry, into: Collection, folder: KustomizeS
     ...merging,
     values: [...values, ...files.slice(1).map((one) => valuesFile(one, lookup))],
   };
-  return { ...chart, job };
+  return { ...chart, job, valuesSlot: field('valuesInline').slot() };
 }
 
 /** The chart, local or fetched. `ownValues` reads its values.yaml, which Kustomize passes to Helm if the entry names no other file. */
@@ -150,6 +150,7 @@ function withInline(file: ValueStep | undefined, { entry }: Lookup): Pick<HelmJo
     name: `${placeOf(entry).file} (valuesInline)`,
     text: JSON.stringify(node.value),
     locate: (keys) => entry.of.mount.foreign?.at ?? node.locationBelow(keys),
+    slot: node.slot(),
   };
   if (how === 'replace' || file === undefined || !/^\s*(?!---)[^#\s]/m.test(file.text))
     return { values: [inline] };

@@ -27,7 +27,7 @@ export interface InflatedChart {
   readonly trace: Trace;
 }
 
-export interface InflateOptions {
+interface InflateOptions {
   readonly into: Collection;
   readonly folder: KustomizeSource;
   readonly tools: RenderTools;

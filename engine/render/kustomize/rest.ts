@@ -7,7 +7,7 @@ import type { Entry } from './kustomization.ts';
 /** Builds without some entries, and returns Kustomize's error, if any. */
 type Attempt = (dropped: ReadonlySet<Entry>) => Promise<string | undefined>;
 
-export interface Rest {
+interface Rest {
   readonly dropped: ReadonlySet<Entry>;
   /** Kustomize's first error that does not follow from a missing part. */
   readonly message: string | undefined;

@@ -2,7 +2,8 @@
 // Traces findings in a build that has charts or remotes. If no line of the user decides a value, the entry that brings the object does.
 import { join, relative, resolve } from 'node:path';
 import type { Location } from '../../error.ts';
-import type { Trace } from '../../manifest/index.ts';
+import { isRemoteName } from '../../location.ts';
+import type { Trace, TracedLocation } from '../../manifest/index.ts';
 import type { KustomizeSource } from '../source.ts';
 import { traceFolder } from '../trace/index.ts';
 import { plainLocation } from '../trace/values.ts';
@@ -19,8 +20,8 @@ export function traceBuild(
   const { path, changedBy } = folder;
   const ofFiles = traceFolder({ path, files: sandbox.files, yaml, ...(changedBy && { changedBy }) });
   let paths: ReadonlyMap<string, string> | undefined;
-  const decided = (location: Location, at: Location | undefined): Location =>
-    at === undefined || (location.decidedBy && !isRemote(location.decidedBy.file))
+  const decided = (location: TracedLocation, at: Location | undefined): TracedLocation =>
+    at === undefined || (location.decidedBy && !isRemoteName(location.decidedBy.file))
       ? location
       : { ...location, decidedBy: { ...location.decidedBy, ...plainLocation(at) } };
   return async (traced) => {
@@ -35,19 +36,23 @@ export function traceBuild(
     paths ??= new Map([...sandbox.files.keys()].toReversed().map((one) => [sandbox.nameOf(one), one]));
     const file = paths.get(source);
     if (file === undefined || makers.length > 0) return traced.location;
-    const { decidedBy, ...found } = await ofFiles({
+    const { decidedBy, slot, ...found } = await ofFiles({
       ...traced,
       location: { ...traced.location, source: join(path, relative(sandbox.top, file)) },
     });
     // Patches are named relative to the folder, and the settings of a controller by their own file.
-    const patch = decidedBy && resolve(sandbox.top, relative(path, decidedBy.file));
-    const named =
-      decidedBy && patch && sandbox.files.has(patch)
-        ? { ...decidedBy, file: sandbox.nameOf(patch) }
-        : decidedBy;
-    return decided({ ...found, source, ...(named && { decidedBy: named }) }, sandbox.referenceTo(file));
+    const named = <Place extends { readonly file: string }>(place: Place): Place => {
+      const patch = resolve(sandbox.top, relative(path, place.file));
+      return sandbox.files.has(patch) ? { ...place, file: sandbox.nameOf(patch) } : place;
+    };
+    return decided(
+      {
+        ...found,
+        source,
+        ...(decidedBy && { decidedBy: named(decidedBy) }),
+        ...(slot && { slot: named(slot) }),
+      },
+      sandbox.referenceTo(file),
+    );
   };
 }
-
-/** The name of a remote is a URL, or an address for SSH. */
-const isRemote = (name: string): boolean => /^[a-z][a-z0-9+.-]*:\/\/|^[^/]+:/i.test(name);

@@ -49,6 +49,7 @@ describe('a template', () => {
     await expect(chart(chartOf(loop), '', hasty)).rejects.toMatchObject({
       code: 'RENDER_DEADLINE',
       message: 'rendering did not finish within 1000 ms',
+      location: { file: expect.stringMatching(/\/Chart\.yaml$/) },
       hint: expect.stringContaining('range'),
     });
     await works(hasty);
@@ -59,6 +60,7 @@ describe('a template', () => {
     await expect(chart(chartOf(flood))).rejects.toMatchObject({
       code: 'RENDER_LIMIT',
       message: 'rendering needs more memory than 384 MiB',
+      location: { file: expect.stringMatching(/\/Chart\.yaml$/) },
       hint: expect.stringContaining('produces too much'),
     });
     await works();
