@@ -97,12 +97,12 @@ const chart = (folder: string, name: string): void => {
 describe('a manifest that somebody could apply', () => {
   beforeEach(() => put('rule.rego', RULE));
 
-  it('is evaluated beside a kustomization, and in a component that no overlay uses', async () => {
+  it('is evaluated beside a kustomization, but not in a component that nothing uses', async () => {
     put('k/kustomization.yaml', 'resources: [a.yaml]\ncommonAnnotations: {about: c.yaml}\n');
     for (const name of ['a', 'b', 'c']) put(`k/${name}.yaml`, namespace(name));
     put('part/kustomization.yaml', 'kind: Component\nresources: [d.yaml]\npatches: [{path: patch.yaml}]\n');
     for (const name of ['d', 'patch']) put(`part/${name}.yaml`, namespace(name));
-    expect(await evaluated()).toEqual(['a', 'b', 'c', 'd']);
+    expect(await evaluated()).toEqual(['a', 'b', 'c']);
   });
 
   it('is evaluated in the folder of a chart, except where it is a template', async () => {
