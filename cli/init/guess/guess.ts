@@ -136,6 +136,7 @@ function withPaths(
       ({ path }) => path,
     ),
   ];
+  const taken = guesses.flatMap(({ checked = [] }) => checked);
   return guesses.map(({ checked = [], ...one }, index) => {
     const isHome = index === 0 || one.cluster !== undefined;
     const fits = ({ namespaces, isGlobal }: ObjectHints): boolean =>
@@ -143,7 +144,7 @@ function withPaths(
     const isWanted = (objects: readonly ObjectHints[]): boolean =>
       isHome || checked.length === 0 || objects.some(({ namespaces }) => namespaces.length > 0);
     const more = parts.flatMap(([path, objects]) => (objects.every(fits) && isWanted(objects) ? path : []));
-    const all = outermost(distinct([...checked, ...widened(more, repository)]));
+    const all = outermost(distinct([...checked, ...widened(more, taken, repository)]));
     return all.length === 0 ? one : { ...one, checked: all };
   });
 }

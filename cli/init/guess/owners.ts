@@ -80,9 +80,14 @@ function valuesOf(objects: readonly ObjectHints[]): Record<string, readonly stri
 }
 
 /** Replaces each path with the highest folder above it that has nothing else to check, so that the list is short and takes in new files. */
-export function widened(paths: readonly string[], { sightings, uses = [] }: Repository): readonly string[] {
+export function widened(
+  paths: readonly string[],
+  taken: readonly string[],
+  { sightings, uses = [] }: Repository,
+): readonly string[] {
   const own = new Set(paths);
   const others = [
+    ...taken,
     ...sightings.map(({ path }) => path),
     ...uses.flatMap(([file, by]) => (own.has(by) ? [] : file)),
   ];

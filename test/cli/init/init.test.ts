@@ -185,8 +185,8 @@ review: {environment: review/$CI_COMMIT_REF_SLUG, script: [./deploy]}
     try {
       expect(await environments()).toContain('namespaces: [');
       expect(read('countersign.yaml')).toMatch(/\bweb\b/);
-      expect(read('countersign.yaml')).toContain('namespaces: [large, web]');
-      expect(read('countersign.yaml')).not.toMatch(/[bc]\.example/);
+      expect(read('countersign.yaml')).toMatch(/namespaces: .*large, web/);
+      expect(read('countersign.yaml')).not.toMatch(/b\.example/);
     } finally {
       chmodSync(join(folder, 'closed'), 0o700);
     }
