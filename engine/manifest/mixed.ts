@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads a YAML file of which only some documents are too unusual for the fast reader. Kubernetes' own reader then gets only those, so one
 // odd line in a large rendering costs little.
+import { hash } from 'node:crypto';
 import { YamlError, type YamlReader, type YamlSection } from '../toolchain/yaml.ts';
 import { documentRanges, readFast } from './fast/index.ts';
 
@@ -15,23 +16,30 @@ const BEGINS_AS_YAML = /^[-#A-Za-z]/;
 /** Only aliases make JSON so much longer than its YAML. Their limit holds for the whole file. */
 const GROWTH_MAX = 8;
 
-/** The sections of a file, as `reader` returns them; undefined if it must read the whole file, such as to report a fault. */
-export function readMixed(bytes: Uint8Array, reader: YamlReader): readonly MixedSection[] | undefined {
+/**
+ * The sections of a file, as `reader` returns them; undefined if it must read the whole file, such as to report a fault.
+ * @param isRendering set to remember large documents: renderings are read several times, and share their CRDs
+ */
+export function readMixed(
+  bytes: Uint8Array,
+  reader: YamlReader,
+  isRendering = false,
+): readonly MixedSection[] | undefined {
   const ranges = documentRanges(bytes);
-  if (ranges === undefined || ranges.length < 2) return undefined;
+  if (ranges === undefined || (ranges.length < 2 && !isRendering)) return undefined;
   const sections: MixedSection[] = [];
   let lines = 0;
-  let counted = 0;
+  let newline = bytes.indexOf(NEWLINE);
   let jsonBytes = 0;
   for (const [start, end] of ranges) {
-    for (; counted < start; counted++) if (bytes[counted] === NEWLINE) lines++;
+    for (; newline >= 0 && newline < start; newline = bytes.indexOf(NEWLINE, newline + 1)) lines++;
     const chunk = bytes.subarray(start, end);
-    const ordinary = readFast(chunk);
-    const read = ordinary ?? readAlone(chunk, reader);
+    const read =
+      isRendering && chunk.length > LARGE_BYTES ? readOnce(chunk, reader) : readChunk(chunk, reader);
     if (read === undefined) return undefined;
-    for (const { json, startLine } of read) {
+    for (const { json, startLine, isOrdinary = false } of read) {
       jsonBytes += json.length;
-      sections.push({ json, startLine: startLine + lines, start, end, isOrdinary: ordinary !== undefined });
+      sections.push({ json, startLine: startLine + lines, start, end, isOrdinary });
     }
     if (jsonBytes > Math.min(GROWTH_MAX * bytes.length, JSON_MAX_BYTES)) return undefined;
   }
@@ -40,6 +48,29 @@ export function readMixed(bytes: Uint8Array, reader: YamlReader): readonly Mixed
 
 /** Half of what Kubernetes' reader returns for one file. */
 const JSON_MAX_BYTES = 64 * 1024 * 1024;
+
+const LARGE_BYTES = 16 * 1024;
+const REMEMBERED_BYTES = 32 * 1024 * 1024;
+/** The sections of large documents by the digest of their text. */
+const remembered = { sections: new Map<string, readonly MixedSection[]>(), bytes: 0 };
+
+function readOnce(chunk: Uint8Array, reader: YamlReader): readonly MixedSection[] | undefined {
+  const digest = hash('sha256', chunk);
+  const known = remembered.sections.get(digest);
+  if (known !== undefined) return known;
+  const read = readChunk(chunk, reader);
+  if (read === undefined) return undefined;
+  if (remembered.bytes > REMEMBERED_BYTES) {
+    remembered.sections.clear();
+    remembered.bytes = 0;
+  }
+  remembered.sections.set(digest, read);
+  remembered.bytes += Math.max(chunk.length, read[0]?.json.length ?? 0);
+  return read;
+}
+
+const readChunk = (chunk: Uint8Array, reader: YamlReader): readonly MixedSection[] | undefined =>
+  readFast(chunk)?.map((section) => ({ ...section, isOrdinary: true })) ?? readAlone(chunk, reader);
 
 function readAlone(chunk: Uint8Array, reader: YamlReader): readonly YamlSection[] | undefined {
   if (!BEGINS_AS_YAML.test(String.fromCharCode(chunk[0] ?? 0))) return undefined;

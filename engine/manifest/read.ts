@@ -155,7 +155,8 @@ function nothing(sources: readonly Source[]): EngineError {
 function readSource(source: Source, reader: YamlReader): readonly Document[] {
   refuseFormat(source);
   refuseBytes(source);
-  const ordinary = readFast(source.bytes);
+  // A rendering is read document by document, so that its large ones are remembered.
+  const ordinary = source.origins === undefined ? readFast(source.bytes) : undefined;
   if (ordinary !== undefined)
     return ordinary.flatMap((section, index) => documentsOf(source, section, index));
   return sectionsOf(source, reader).flatMap((section, index) => {
@@ -194,9 +195,9 @@ function refuseBytes({ name, bytes }: Source): void {
   throw new EngineError(fault.code, fault.message, { hint: fault.hint, location: { file: name, ...place } });
 }
 
-function sectionsOf({ name, bytes }: Source, reader: YamlReader): readonly MixedSection[] {
+function sectionsOf({ name, bytes, origins }: Source, reader: YamlReader): readonly MixedSection[] {
   try {
-    return readMixed(bytes, reader) ?? reader.read(bytes, name);
+    return readMixed(bytes, reader, origins !== undefined) ?? reader.read(bytes, name);
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
     const [first, ...more] = error.faults;
@@ -236,6 +237,7 @@ function documentsOf(source: Source, section: YamlSection, index: number): reado
   if (typeof value !== 'object') throw noCollection(source, section);
   const id = idOf(value);
   const sops = source.sops?.get(JSON.stringify(id));
+  const generated = source.generated?.get(JSON.stringify(id));
   const document = {
     json: section.json,
     value,
@@ -245,6 +247,7 @@ function documentsOf(source: Source, section: YamlSection, index: number): reado
     index,
     pointer: '',
     range,
+    ...(generated && { generated }),
   };
   try {
     const documents = flatten(sops === undefined ? document : { ...document, sops });

@@ -13,6 +13,10 @@ import { type Timing, time } from './measure.ts';
 import { ratioOf, spreadOf, spreadText, tableText } from './statistics.ts';
 
 const LAUNCHER = join(import.meta.dirname, '../../cli/launcher.cjs');
+const PACK = {
+  name: 'baseline',
+  parameters: { 'images.registry': { registries: ['registry.example.com'] } },
+};
 
 interface Settings {
   readonly runs: number;
@@ -91,7 +95,7 @@ async function releases(settings: Settings): Promise<Subject> {
     'countersign.yaml': stringify({
       apiVersion: 'countersign.dev/v1alpha1',
       kind: 'Project',
-      environments: [{ name: 'test', tier: 'testing', packs: ['baseline'] }],
+      environments: [{ name: 'test', tier: 'testing', packs: [PACK] }],
       registries: LISTED,
     }),
     'charts.yaml': stringify({

@@ -170,6 +170,14 @@ describe('a file with ordinary and unusual documents', () => {
     expect(whole).toHaveLength(3);
   });
 
+  it('has its own lines and ranges for a large document that another rendering had too', () => {
+    const large = `a: ${'x'.repeat(20_000)}\n`;
+    for (const text of [large, `b: c\n---\n${large}`].map((one) => Buffer.from(one)))
+      expect(readMixed(text, reader, true)).toEqual(
+        readFast(text)?.map((one) => ({ ...one, isOrdinary: true })),
+      );
+  });
+
   it.each([
     ['a fault', 'a: b\n---\nc: 1\nc: 2\n'],
     ['a document that looks like JSON', 'a: b\n---\n{"c": 1}\n'],
