@@ -10,7 +10,7 @@ import { realPath, shownPath } from './root.ts';
 import type { Foreign, RenderedStream } from './source.ts';
 
 /** A chart or folder on the disk, which may be fetched. */
-interface Named {
+export interface Named {
   readonly path: string;
   readonly root: string;
   readonly foreign?: Foreign;
