@@ -19,6 +19,7 @@ import { placed } from '../project/discover/namespace.ts';
 import { withParts } from '../project/discover/parts.ts';
 import { readAll } from '../project/discover/paths.ts';
 import { withReading } from '../project/discover/reading.ts';
+import { withoutRenderedValues } from '../project/discover/rendered_values.ts';
 import { schemaOf } from '../project/discover/schema.ts';
 import type { ReadSources } from '../project/discover/sources.ts';
 import { withPlaces } from '../project/discover/trace_findings.ts';
@@ -102,10 +103,9 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
   const evaluated = openEvaluator(rules).review(chosen, { time, id: uuidv7(time) });
   // Add findings for objects that differ in each rendering (`unstable`), and an error for each part that could not be read.
   const decision = withUnread(withUnstable(evaluated, unstable).decision, read.unread);
-  const complete = withSpareDefaults(
-    await withPlaces(withParts(decision, read), { sources, documents: all }),
-    sources,
-  );
+  const objects = { sources, documents: all };
+  const traced = await withPlaces(withParts(decision, read), objects);
+  const complete = withSpareDefaults(withoutRenderedValues(traced, objects, unchecked), sources);
   if (found === undefined || environment === undefined) return complete;
   const accepted = acceptedIn({ decision: complete, documents, sources }, environment, {
     found,

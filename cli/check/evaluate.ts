@@ -17,7 +17,7 @@ import type { BundleSettings } from '../../project/bundles/settings.ts';
 import { withSpareDefaults } from '../../project/discover/defaults.ts';
 import { type EvaluatedObjects, nameForRecord, withOthers } from '../../project/discover/documents.ts';
 import { withParts } from '../../project/discover/parts.ts';
-import { lazyRenderer } from '../../project/discover/renderer.ts';
+import { withoutRenderedValues } from '../../project/discover/rendered_values.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
 import { withPlaces } from '../../project/discover/trace_findings.ts';
 import {
@@ -32,7 +32,6 @@ import { type PreparedRules, prepare } from '../../project/policies/prepare.ts';
 import { type LoadedProject, userCache } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
 import type { Args } from '../args.ts';
-import { type Fetching, openFetching } from '../fetch/fetching.ts';
 import { bundleSettings } from '../flags/bundles.ts';
 import { blockingSeverity } from '../flags/fail_on.ts';
 import { refuseAgainst, refuseIdleFlags } from '../flags/idle.ts';
@@ -40,10 +39,12 @@ import { usesStatements } from '../flags/people.ts';
 import { policiesFromFlags } from '../flags/policies.ts';
 import { isExcludedBy } from '../flags/search.ts';
 import { noteDeletes } from '../inputs/deletes.ts';
+import { type Fetching, openFetching } from '../inputs/fetching.ts';
 import { describeSearch } from '../inputs/origin.ts';
 import { warnUnrecordable } from '../inputs/protected.ts';
 import { claimsFor, trustDigestFor } from '../inputs/proved.ts';
 import { readInputs, refuseUnstable, skippedOf, withRenderFindings } from '../inputs/render.ts';
+import { rendererFor } from '../inputs/renderer.ts';
 import { type CheckedObjects, prepareObjects } from '../inputs/schema.ts';
 import { hostOf, type Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
@@ -110,12 +111,10 @@ export async function evaluateCheck(
 ): Promise<EvaluatedCheck> {
   const { installation, reader, args, found } = settings;
   const fetching = settings.fetching ?? openFetching({ args, io, found, isSigned: isSigned(settings) });
-  const renderer = lazyRenderer({
-    toolchain: installation.toolchain,
-    yaml: reader,
-    find: fetching.find,
-    now: io.now(),
-  });
+  const renderer = rendererFor(
+    { installation, reader, find: fetching.find, mayCache: mayCache(settings) },
+    io,
+  );
   try {
     return await evaluateWith({ renderer, fetching }, environment, settings, io);
   } finally {
@@ -174,7 +173,10 @@ async function evaluateWith(
   const { sources } = inputs;
   // `withPlaces` traces each finding in a rendered object to the line of its template.
   const traced = await withPlaces(withParts(evaluation.decision, objects), { sources, documents: all });
-  const decision = withSpareDefaults(traced, sources);
+  const real = how.isSigned
+    ? traced
+    : withoutRenderedValues(traced, { sources, documents: all }, inputs.unchecked ?? []);
+  const decision = withSpareDefaults(real, sources);
   const skipped = skippedOf(inputs, all);
   return { evaluation: { ...evaluation, decision }, prepared, skipped, origin, sources, documents };
 }
@@ -184,6 +186,9 @@ interface Objects extends CheckedObjects, EvaluatedObjects {}
 
 /** Whether somebody signs these objects. Then each of them must be complete, and none may be missing. */
 const isSigned = ({ key, isApproved }: CheckSettings): boolean => key !== undefined || isApproved === true;
+
+/** Cached renderings never decide what is signed. */
+const mayCache = (settings: CheckSettings): boolean => !isSigned(settings) && !settings.args.has('no-cache');
 
 /** Reads and renders the paths. If the set is signed, unreadable files and renderings that differ each time are errors. */
 async function readObjects({
@@ -315,6 +320,7 @@ async function withoutEarlier(
   const { evaluateSince } = await import('../inputs/since.ts');
   return evaluateSince(now, environment, {
     setting: settings,
+    mayCache: mayCache(settings),
     rules,
     isExcluded: isExcludedBy(settings.args, settings.found, io),
     documents,

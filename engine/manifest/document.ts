@@ -32,10 +32,14 @@ export interface Source {
   readonly links?: readonly string[];
   /** Finds the lines that people edit, for a rendered stream. It renders again, so it is only called for findings. */
   readonly trace?: Trace;
+  /** The place in the user's files that brings this content. A finding points there if no other line of the user decides it. */
+  readonly referredAt?: Location;
   /** Set if the file was found in a folder that the user passed. Countersign skips its own files there. */
   readonly isFound?: true;
   /** The field `sops` that rendering has removed from each Secret that SOPS encrypted, by the JSON of the Secret's id. */
   readonly sops?: ReadonlyMap<string, JsonValue>;
+  /** The JSON pointers of the values that a chart has made at random, by the JSON of each Secret's id. */
+  readonly generated?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** The chart or overlay behind a stream. */
@@ -59,10 +63,26 @@ export interface TracedValue {
   /** RFC 6901 pointer inside the Document. */
   readonly pointer: string;
   readonly location: Location;
+  /** The pointer of the field that a fix would set, which may be missing. The result then names its value and its `slot`. */
+  readonly wanted?: string;
+}
+
+/** The place in a file at which a value is written, or can be added. */
+export interface Slot {
+  readonly file: string;
+  /** A line of the YAML document. With `column`, the keys begin at the value in this position, and otherwise at the document. */
+  readonly line: number;
+  readonly column?: number;
+  /** The keys may be missing, and may lead into YAML inside a text. */
+  readonly keys: readonly string[];
+}
+
+export interface TracedLocation extends Location {
+  readonly slot?: Slot;
 }
 
 /** Adds to a location the places in files of the repository that decide the value. It returns the same location if none is known. */
-export type Trace = (traced: TracedValue) => Promise<Location>;
+export type Trace = (traced: TracedValue) => Promise<TracedLocation>;
 
 /** The file that produced the lines of a stream from `line` (1-based) up to the next origin. */
 interface SourceOrigin {
@@ -110,6 +130,12 @@ export interface Document {
   readonly fileType?: FileType;
   /** The metadata of SOPS that rendering has removed from this Secret. It is not applied, but native rules evaluate it. */
   readonly sops?: JsonValue;
+  /** The JSON pointers of the values of this Secret that a chart has made at random. */
+  readonly generated?: readonly string[];
+  /** Set to replay a Secret, whose values are masked: why some of them were no credentials, by JSON pointer. */
+  readonly harmless?: Readonly<Record<string, 'generated' | 'reference' | 'setting'>>;
+  /** Set to replay a record whose rules saw no fragments (custom/fragments.ts) of this object. */
+  readonly isReadWithoutFragments?: true;
   /** Set to replay an old record: the version of Countersign that wrote it denied every Secret that SOPS encrypted. */
   readonly isSopsDenied?: true;
   /** Set for a lazy Document (lazy.ts): each access to `json` and `value` may read the file again. Access them in file order. */

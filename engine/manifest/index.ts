@@ -8,12 +8,15 @@
 // - `syntax`, `region`, `beginning` and `locate` find places with npm's yaml. It never provides values, and only parses documents with
 //   findings or faults whose nesting is known to be shallow.
 // - `lazy` drops the content of Documents if there are many files, so that memory stays limited.
-// - `image` and `reference` find the images that an object runs. `custom` finds images, pods and containers in custom kinds.
+// - `image` and `reference` find the images that an object runs. `custom` finds images, pods and containers in custom kinds, and
+//   single settings of pods in the values of a release.
 // - `document` has the types: a Source is a file or rendered text, and a Document is one object in it. It also reads fields and ids.
 // `readDocumentsIfAny` is `readDocuments` for one source that may be empty, and `tryReadDocuments` gives undefined for an invalid one.
 // `withOrigin` adds the template behind a rendered line. `refuseUnlistable` refuses an object that could pass for another in a listing.
 
 export type { Location } from '../error.ts';
+export { fragmentsOf, withoutFragment } from './custom/fragments.ts';
+export { releaseValuesOf } from './custom/release.ts';
 export type { Image } from './custom/search.ts';
 export {
   type Deliverer,
@@ -26,8 +29,10 @@ export {
   type ObjectId,
   type Remark,
   refuseUnlistable,
+  type Slot,
   type Source,
   type Trace,
+  type TracedLocation,
   type TracedValue,
   textField,
 } from './document.ts';
@@ -44,7 +49,14 @@ export {
 } from './files/type.ts';
 export { distinctImages, imagesOf, workloadOf } from './image.ts';
 export { withContent } from './lazy.ts';
-export { locate, parsePointerOrNone, positionsAlong, type ValuePositions, withOrigin } from './locate.ts';
+export {
+  locate,
+  parsePointerOrNone,
+  pointerAt,
+  positionsAlong,
+  type ValuePositions,
+  withOrigin,
+} from './locate.ts';
 export { readDocuments, readDocumentsIfAny, tryReadDocuments } from './read.ts';
 export { parseReference, type Reference } from './reference.ts';
 export { elementSpans } from './spans.ts';

@@ -106,6 +106,7 @@ class LazyDocument implements Document {
   declare readonly range?: readonly [start: number, end: number];
   declare readonly remarks?: readonly Remark[];
   declare readonly sops?: JsonValue;
+  declare readonly generated?: readonly string[];
   declare readonly repeats?: readonly Document[];
   readonly #contentAt: (at: number) => Content;
   readonly #at: number;
@@ -126,7 +127,7 @@ class LazyDocument implements Document {
   };
 
   constructor(
-    { file, line, index, pointer, range, remarks, sops, repeats }: Omit<Document, keyof Content>,
+    { file, line, index, pointer, range, remarks, sops, generated, repeats }: Omit<Document, keyof Content>,
     id: ObjectId | undefined,
     contentAt: (at: number) => Content,
     at: number,
@@ -139,6 +140,7 @@ class LazyDocument implements Document {
     if (range !== undefined) this.range = range;
     if (remarks !== undefined) this.remarks = remarks;
     if (sops !== undefined) this.sops = sops;
+    if (generated !== undefined) this.generated = generated;
     if (repeats !== undefined) this.repeats = repeats;
     this.#contentAt = contentAt;
     this.#at = at;

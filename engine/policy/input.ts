@@ -2,8 +2,17 @@
 // Builds the `input` document that a rule evaluates. Each style of rule (native, Conftest, OPA admission, Gatekeeper) expects another
 // shape. The JSON is joined from bytes, so that the object is never serialised again.
 import type { Operation, Phase } from '../evaluate/decide/decision.ts';
-import { type Document, fieldOf, fileContent, type Image, isObject, workloadOf } from '../manifest/index.ts';
+import {
+  type Document,
+  fieldOf,
+  fileContent,
+  fragmentsOf,
+  type Image,
+  isObject,
+  workloadOf,
+} from '../manifest/index.ts';
 import { canonicalText } from '../record/canonical.ts';
+import { harmlessValuesOf } from '../record/harmless.ts';
 import { reduceSecret } from '../record/secret.ts';
 import type { Style } from './rule.ts';
 
@@ -39,15 +48,19 @@ const encoder = new TextEncoder();
  */
 export function nativeInput(document: Document, options: RuleInputOptions): Uint8Array {
   if (document.fileType !== undefined) return fileInput(document, options);
-  const object = reduceSecret(withSops(document));
+  // Only a check evaluates files, in which a value could be read.
+  const harmless = options.phase === 'check' ? harmlessValuesOf(document) : undefined;
+  const object = reduceSecret(withSops(document), harmless);
   const isDelete = options.operation === 'DELETE';
   const oldObject = isDelete ? object : options.oldObject;
   const { images, embedded } = isDelete ? { images: [] } : workloadOf(document);
+  const fragments = isDelete ? [] : fragmentsOf(document);
   const parts: (string | Uint8Array)[] = [
     `{"apiVersion":"${VERSION}"`,
     ...(options.claims === undefined ? [] : [`,"claims":[${claimsAbout(images, options.claims).join()}]`]),
     `,"context":${options.context}`,
     ...(embedded === undefined ? [] : [`,"embedded":${JSON.stringify(embedded)}`]),
+    ...(fragments.length === 0 ? [] : [`,"fragments":${JSON.stringify(fragments)}`]),
     `,"images":${JSON.stringify(images)},"kind":"Input"`,
     ...(isDelete ? [] : [',"object":', object]),
     ...(oldObject === undefined ? [] : [',"oldObject":', oldObject]),

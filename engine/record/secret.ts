@@ -2,6 +2,7 @@
 // Keeps the values of Kubernetes Secrets out of native rules and digests. Rules see only the class and length of each value, and digests
 // cover only the names of the keys.
 import { isRecord } from '../../base/json/fields.ts';
+import { pointerOf } from '../../base/json/pointer.ts';
 import { type Document, isObject, type JsonObject, type JsonValue } from '../manifest/document.ts';
 
 /** The annotation in which kubectl stores the whole object as it was applied, with the values of a Secret. */
@@ -29,7 +30,7 @@ export function isPlaceholder(text: string): boolean {
 }
 
 /** Describes a secret value for native rules, which see only its class and length. */
-function shapeOf(value: JsonValue, encoded: boolean): JsonValue {
+function shapeOf(value: JsonValue, encoded: boolean): JsonObject {
   if (typeof value !== 'string') return { class: 'malformed', length: 0 };
   if (isEncrypted(value)) return { class: 'encrypted', length: value.length };
   const length = encoded ? Buffer.from(value, 'base64').length : Buffer.byteLength(value);
@@ -37,9 +38,18 @@ function shapeOf(value: JsonValue, encoded: boolean): JsonValue {
   return isPlaceholder(value) ? { ...shape, placeholder: true } : shape;
 }
 
-function shapesOf(values: JsonValue | undefined, encoded: boolean): JsonValue {
+function shapesOf(
+  values: JsonValue | undefined,
+  encoded: boolean,
+  harmless: Document['harmless'],
+): JsonValue {
   if (!isObject(values)) return { class: 'malformed', length: 0 };
-  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, shapeOf(value, encoded)]));
+  return Object.fromEntries(
+    Object.entries(values).map(([key, value]) => {
+      const why = harmless?.[pointerOf([encoded ? 'data' : 'stringData', key])];
+      return [key, { ...shapeOf(value, encoded), ...(why && { harmless: why }) }];
+    }),
+  );
 }
 
 /** The sorted names of the keys. Empty if the values are not a mapping. */
@@ -67,9 +77,13 @@ function replaceValues(
   return Buffer.from(JSON.stringify(reduced));
 }
 
-/** The JSON bytes of an object for native rules. The values of a Secret are replaced by `{class, length}`. */
-export function reduceSecret(document: Pick<Document, 'json' | 'value'>): Uint8Array {
-  return isSecret(document.value) ? replaceValues(document.value, shapesOf) : document.json;
+/** The JSON bytes of an object for native rules. The values of a Secret are replaced by `{class, length}`, and marked if `harmless`. */
+export function reduceSecret(
+  document: Pick<Document, 'json' | 'value'>,
+  harmless?: Document['harmless'],
+): Uint8Array {
+  if (!isSecret(document.value)) return document.json;
+  return replaceValues(document.value, (values, encoded) => shapesOf(values, encoded, harmless));
 }
 
 /**

@@ -16,6 +16,8 @@ import {
   type Source,
   tryReadDocuments,
 } from '../manifest/index.ts';
+import { generatedValues } from '../record/harmless.ts';
+import { isSecret } from '../record/secret.ts';
 import { objectOf } from '../record/set.ts';
 import { isTestHook } from '../record/unpinned.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
@@ -89,10 +91,26 @@ export function settleRendering(first: Source, second: Source, reader: YamlReade
   });
   // An object that is only in the second rendering has no line in the first one.
   const added = unpaired.filter((document) => !documents.some((known) => nameOf(known) === nameOf(document)));
+  const generated = generatedIn(documents, others);
   return {
-    source,
+    source: generated.size === 0 ? source : { ...source, generated },
     unstable: [...findings, ...added.map((document) => findingAt(document, '/metadata/name'))],
   };
+}
+
+/** The random values of each Secret. Two Secrets with one id are left out, because one could pass for the other. */
+function generatedIn(
+  documents: readonly Document[],
+  others: readonly Document[],
+): ReadonlyMap<string, readonly string[]> {
+  const secrets = documents.filter(({ value }) => isSecret(value));
+  return new Map(
+    [...Map.groupBy(secrets, nameOf)].flatMap(([name, [secret, namesake]]) => {
+      const other = others.find((one) => nameOf(one) === name);
+      const pointers = secret && other && !namesake ? generatedValues(secret.value, other.value) : [];
+      return pointers.length === 0 ? [] : [[name, pointers]];
+    }),
+  );
 }
 
 /**

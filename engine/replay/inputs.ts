@@ -19,8 +19,9 @@ import { oldOf } from '../evaluate/previous.ts';
 import type { EnvironmentRules, EvaluatedEnvironment } from '../evaluate/rules.ts';
 import { isSopsSecret } from '../evaluate/sops.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
-import { type FileType, fileContent } from '../manifest/index.ts';
+import { type FileType, fileContent, fragmentsOf } from '../manifest/index.ts';
 import { isNative } from '../policy/rule.ts';
+import { harmlessValuesOf } from '../record/harmless.ts';
 import type { SetHeading } from '../record/listing.ts';
 import type { Unrepeatable } from '../record/predicate.ts';
 import { isHidden } from '../record/redact.ts';
@@ -74,6 +75,10 @@ interface StoredDocument {
   readonly sops?: JsonValue;
   /** Set for a Secret of SOPS. Absent in inputs of earlier versions, which denied such a Secret. */
   readonly isSops?: true;
+  /** The values of a Secret that were no credentials. Absent if there were none, as in inputs of earlier versions. */
+  readonly harmless?: NonNullable<Document['harmless']>;
+  /** Set if rules saw fragments of the object. Those of earlier versions saw none. */
+  readonly hasFragments?: true;
 }
 
 /** The stored JSON. */
@@ -209,12 +214,17 @@ function rulesToStore(
   };
 }
 
+const harmlessToStore = (harmless: NonNullable<Document['harmless']>): Pick<StoredDocument, 'harmless'> =>
+  Object.keys(harmless).length === 0 ? {} : { harmless };
+
 const documentToStore = (document: Document): StoredDocument => ({
   ...(document.fileType === undefined
     ? { json: utf8(maskSecret(document)) }
     : { json: JSON.stringify(fileContent(document)), fileType: document.fileType }),
   ...(document.sops === undefined ? {} : { sops: document.sops }),
   ...(isSopsSecret(document.value) ? { isSops: true } : {}),
+  ...harmlessToStore(harmlessValuesOf(document)),
+  ...(fragmentsOf(document).length > 0 && { hasFragments: true }),
   ...(document.id === undefined ? {} : { id: document.id }),
   file: document.recordedFile ?? document.file,
   line: document.line,
@@ -290,8 +300,12 @@ export function readStoredInputs(bytes: Uint8Array): ParsedInputs {
 const isStoredInputsJson = (value: unknown): value is StoredInputsJson =>
   at(value, 'apiVersion') === API_VERSION && at(value, 'kind') === 'KeptInput';
 
-function documentOf({ json, id, isSops, ...position }: StoredDocument): Document {
+function documentOf({ json, id, isSops, hasFragments, ...position }: StoredDocument): Document {
   const value: JsonValue = parseJson(json);
-  const document = { ...position, json: Buffer.from(json), value, id };
+  const document: Document = {
+    ...(isSecret(value) && { harmless: {} }),
+    ...(hasFragments === undefined && { isReadWithoutFragments: true }),
+    ...{ ...position, json: Buffer.from(json), value, id },
+  };
   return isSops === undefined && isSopsSecret(value) ? { ...document, isSopsDenied: true } : document;
 }

@@ -158,7 +158,7 @@ export function replayInstead(record: Replayable, instead: ReplacementPolicies, 
   } = readStoredInputs(record.inputs);
   // The flags that make a replay imitate older versions of Countersign are removed, so new policies see the objects as they would today.
   const documents = change.documents.map(
-    ({ isReadAsBefore: _, isSopsDenied: _denied, ...document }) => document,
+    ({ isReadAsBefore: _, isSopsDenied: _denied, isReadWithoutFragments: _without, ...document }) => document,
   );
   // Old inputs have no actor (the classified sender of the request). With `user`, the evaluator derives one.
   const request = change.actor === undefined ? change.request?.() : undefined;

@@ -3,6 +3,7 @@
 // results and errors of a policy become findings that block.
 import { EngineError } from '../../error.ts';
 import { type OfferedFix, readFix } from '../../fix/operation.ts';
+import { withoutFragment } from '../../manifest/index.ts';
 import type { RawResult } from '../../policy/policy.ts';
 import type { Rule } from '../../policy/rule.ts';
 import { type BuiltinFailure, isRegoObject, type RegoValue } from '../../rego/index.ts';
@@ -111,7 +112,7 @@ function readItem(item: RegoValue): ResultItem | undefined {
   return {
     message,
     ...(severity === undefined ? {} : { severity }),
-    ...(typeof path === 'string' && path.startsWith('/') ? { path } : {}),
+    ...(typeof path === 'string' && path.startsWith('/') ? { path: withoutFragment(path) } : {}),
     ...(fix === undefined ? {} : { offered: readFix(fix) }),
   };
 }

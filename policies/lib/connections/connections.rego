@@ -169,6 +169,9 @@ only_resembles_variable(value) if {
 	not regex.match(`(?i)^\$[a-z0-9]*(pass(word|wd)?|pwd?|secret|token|key)(\d?|b(ase)?64)$`, value)
 }
 
+# In these words the `$` stands for an S.
+only_resembles_variable(value) if regex.match(`^\$(ecre?t|ecur(e|ity)|ummer|uper|pring|unshine|hadow|trong|ystem|esame)[A-Za-z]*$`, value)
+
 # A variable of a shell, of Kubernetes or of a template, or a place to fill in a format.
 _is_reference(password) if regex.match(`\$[{(]|\{\{|\{%|#\{|%[{(]|<%|^\$\d$|\$[A-Z][A-Z_]{2,}|^\$(env:|__)|^%(\w+%|[a-z]$|\d\$s)|^__\w+__$`, password)
 
@@ -181,11 +184,11 @@ _is_reference(password) if {
 _is_reference(password) if regex.match(`^(<|&lt;|\(\(|\[\D*\]$|\{(\d|[A-Za-z_][A-Za-z_. :'"\[\]-]*|[A-Z_]+\d?)?\}$|[@#~]+[A-Za-z_.]+[@#~]+$|[@:][A-Za-z_]+$|\?$|\x60|\+\s|\.\s)`, password)
 
 # A file, an entry of a secret store, an encrypted value, or a call.
-_is_reference(password) if regex.match(`^(/[\w.-]+/|(vault|arn|env|file|secret|ref\+\w+|op|sm):|ENC[\[(]|\{cipher\}|@Microsoft\.|(process|os|env|config|settings|self|this|var)\.[A-Za-z_]|[A-Za-z_.]+[(\[](["'A-Za-z_.)\]]*$|["']))`, password)
+_is_reference(password) if regex.match(`^(/[\w.-]+/|(vault|arn|env|file|secret|ref\+\w+|op|sm|bws?|bitwarden):|ENC[\[(]|\{cipher\}|@Microsoft\.|(process|os|env|config|settings|self|this|var)\.[A-Za-z_]|[A-Za-z_.]+[(\[](["'A-Za-z_.)\]]*$|["']))`, password)
 
 _is_placeholder(password) if regex.match(`(?i)^((my|your|the|db|some|insert|enter)[ _-]?)*(pass|password|passwd|pwd|secret)([ _-]?here)?$|^(x+|\*+|\.+|true|false|null|none|todo)$`, password)
 
-_is_placeholder(password) if regex.match(`(?i)example|placeholder|dummy|redacted|(change|replace)[_-]?(me|it|this)`, password)
+_is_placeholder(password) if regex.match(`(?i)example|placeholder|dummy|redacted|unknowntocountersign|(change|replace)[_-]?(me|it|this)`, password)
 
 # The name of a variable, for a tool that replaces it.
 _is_placeholder(password) if regex.match(`^[A-Z_]*(PASS|PWD|SECRET)[A-Z_]*$`, password)

@@ -14,6 +14,11 @@ test_passwords if {
 	connections.has_address_password("postgres://shop:Plum7-kettle@db/shop")
 }
 
+test_a_dollar_for_an_s if {
+	connections.has_address_password("postgres://shop:$ecret@db/shop")
+	not connections.has_address_password("postgres://shop:$secret@db/shop")
+}
+
 test_references_and_placeholders if {
 	every form in _forms {
 		every password in ["$(DB_PASSWORD)", "{0}", "changeme", "DB_PASSWORD"] { not connections.has_password(sprintf(form, [password])) }

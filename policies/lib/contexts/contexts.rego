@@ -14,7 +14,7 @@ all contains {"owner": "the pod", "path": sprintf("%s/securityContext", [path]),
 }
 
 all contains {"owner": sprintf("container %q", [entry.name]), "path": sprintf("%s/securityContext", [entry.path]), "context": context} if {
-	some entry in pods.containers
+	some entry in pods.written
 	context := pods.security(entry)
 	count(context) > 0
 }

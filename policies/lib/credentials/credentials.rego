@@ -81,11 +81,11 @@ _by_name(name, value) := "a password" if {
 
 # A path, an address, a variable, a call, a hash, an encrypted value or a placeholder.
 _is_reference(value) if {
-	regex.match(`^([/.$<{%@*\[]|__|#\{|[a-z0-9+]+://|(vault|arn|env|file|secret|unix):|[\w.-]+:[0-9]+$|projects/|ENC[\[(]|[\w.]+[(\[].*[)\]]$)|\s|\$[{(]`, value)
+	regex.match(`^([/.$<{%@*\[]|__|#\{|[a-z0-9+]+://|(>>)?(vault|arn|env|file|secret|unix|bws?|bitwarden):|[\w.-]+:[0-9]+$|projects/|ENC[\[(]|[\w.]+[(\[].*[)\]]$)|\s|\$[{(]`, value)
 	not connections.only_resembles_variable(value)
 }
 
-_is_reference(value) if regex.match(`(?i)example|change|placeholder|dummy|redacted|xxx`, value)
+_is_reference(value) if regex.match(`(?i)example|change|placeholder|dummy|redacted|xxx|unknowntocountersign`, value)
 
 # A setting such as `secretKey` often names a Secret or one of its keys: `oauth2-client`.
 _is_name(name, value) if {

@@ -72,6 +72,17 @@ settings[path] := pod if some path, pod in specs
 
 settings[place.path] := _object(object.get(input.object, place.at, {})) if some place in input.embedded.settings
 
+settings[fragment.path] := fragment.pod if some fragment in input.fragments
+
+# Single settings of containers, in the values of a release or in a patch, in the form of `containers`. Others supply the rest of such a
+# container, so a rule must not report what it lacks.
+fragments contains {"name": fragment.name, "path": fragment.path, "container": fragment.container, "inherits": []} if some fragment in input.fragments
+
+# Containers and fragments, for rules that only report what is written.
+written := containers if not input.fragments
+
+written := containers | fragments if input.fragments
+
 _lists := ["containers", "initContainers", "ephemeralContainers"]
 
 # All containers: {"name", "path", "container"}. A malformed container is an empty object. A container outside the usual place also has
@@ -145,6 +156,13 @@ malformed contains {"msg": "podSpecPatch may change anything in the pod", "path"
 	some place in input.embedded.settings
 	path := place.path
 	not object.get(settings[path], "podSpecPatch", null) in {null, ""}
+	not _is_read(sprintf("%s/podSpecPatch/~/", [path]))
+}
+
+# A patch that could be read completely is among the fragments.
+_is_read(start) if {
+	some fragment in input.fragments
+	startswith(fragment.path, start)
 }
 
 _is_object_or_null(value) if is_object(value)

@@ -21,7 +21,7 @@ _ordinary := {
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q adds capability %v", [entry.name, capability]), "path": sprintf("%s/securityContext/capabilities/add", [entry.path])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	some capability in entry.container.securityContext.capabilities.add
 	not capability in _ordinary
 }

@@ -23,7 +23,7 @@ deny contains pods.with_fix({"msg": sprintf("container %q does not drop ALL capa
 _fix(entry) := [pods.set_security(entry, "capabilities/drop/-", "ALL") | pods.is_fixable(entry)]
 
 deny contains {"msg": sprintf("container %q adds capability %v", [entry.name, capability]), "path": sprintf("%s/securityContext/capabilities/add", [entry.path])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	some capability in _list(entry, "add")
 	capability != "NET_BIND_SERVICE"
 }

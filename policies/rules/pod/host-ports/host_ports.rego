@@ -15,7 +15,7 @@ import rego.v1
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q opens port %v of the node", [entry.name, port.hostPort]), "path": sprintf("%s/ports/%d/hostPort", [entry.path, i])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	some i, port in entry.container.ports
 	object.get(port, "hostPort", null) != null
 	port.hostPort != 0

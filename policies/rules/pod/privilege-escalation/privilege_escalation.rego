@@ -20,6 +20,11 @@ deny contains pods.with_fix({"msg": sprintf("container %q allows privilege escal
 	not pods.runs_on_windows(entry)
 }
 
+deny contains {"msg": sprintf("container %q allows privilege escalation", [entry.name]), "path": entry.path} if {
+	some entry in pods.fragments
+	entry.container.securityContext.allowPrivilegeEscalation == true
+}
+
 _fix(entry) := [pods.set_security(entry, "allowPrivilegeEscalation", false) |
 	pods.is_fixable(entry)
 	pods.is_unset(entry, "allowPrivilegeEscalation")

@@ -16,13 +16,13 @@ import rego.v1
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q runs privileged", [entry.name]), "path": sprintf("%s/securityContext/privileged", [entry.path])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	members.is_on(entry.container.securityContext.privileged)
 }
 
 # A host process on Windows has the same power as a privileged container on Linux.
 deny contains {"msg": sprintf("container %q is a host process", [entry.name]), "path": sprintf("%s/securityContext/windowsOptions/hostProcess", [entry.path])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	members.is_on(entry.container.securityContext.windowsOptions.hostProcess)
 }
 
@@ -32,7 +32,7 @@ deny contains {"msg": "the pod runs host processes", "path": sprintf("%s/securit
 }
 
 deny contains {"msg": sprintf("container %q sees all of /proc", [entry.name]), "path": sprintf("%s/securityContext/procMount", [entry.path])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	mount := entry.container.securityContext.procMount
 	not mount in {null, "Default"}
 	not pods.runs_in_user_namespace(entry)

@@ -15,7 +15,7 @@ import rego.v1
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q sets procMount to %v", [entry.name, value]), "path": sprintf("%s/securityContext/procMount", [entry.path])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	value := entry.container.securityContext.procMount
 	not value in {null, "Default"}
 	not pods.runs_in_user_namespace(entry)

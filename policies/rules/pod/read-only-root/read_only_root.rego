@@ -20,6 +20,11 @@ deny contains pods.with_fix({"msg": sprintf("container %q can write its root fil
 	not pods.runs_on_windows(entry)
 }
 
+deny contains {"msg": sprintf("container %q can write its root file system", [entry.name]), "path": entry.path} if {
+	some entry in pods.fragments
+	entry.container.securityContext.readOnlyRootFilesystem == false
+}
+
 _fix(entry) := [pods.set_security(entry, "readOnlyRootFilesystem", true) |
 	pods.is_fixable(entry)
 	pods.is_unset(entry, "readOnlyRootFilesystem")

@@ -20,6 +20,11 @@ deny contains pods.with_fix({"msg": sprintf("container %q may run as root", [ent
 	not pods.runs_in_user_namespace(entry)
 }
 
+deny contains {"msg": sprintf("container %q may run as root", [entry.name]), "path": entry.path} if {
+	some entry in pods.fragments
+	entry.container.securityContext.runAsNonRoot == false
+}
+
 # A container that must run as user 0 would not start with runAsNonRoot.
 _fix(entry) := [pods.set_security(entry, "runAsNonRoot", true) |
 	pods.is_fixable(entry)
@@ -28,7 +33,7 @@ _fix(entry) := [pods.set_security(entry, "runAsNonRoot", true) |
 ]
 
 deny contains {"msg": sprintf("container %q runs as user %v", [entry.name, user]), "path": pods.security_path(entry)} if {
-	some entry in pods.containers
+	some entry in pods.written
 	user := pods.inherited(entry, "runAsUser")
 	not _is_other_user(user)
 	not pods.runs_in_user_namespace(entry)

@@ -17,3 +17,8 @@ deny contains rbac.malformed_binding[_]
 deny contains {"msg": "the binding gives cluster-admin, which allows all", "path": "/roleRef/name"} if {
 	rbac.cluster_role == "cluster-admin"
 }
+
+deny contains {"msg": "the values give cluster-admin, which allows all", "path": fragment.path} if {
+	some fragment in input.fragments
+	fragment.role == "cluster-admin"
+}

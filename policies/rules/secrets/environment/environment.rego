@@ -16,7 +16,7 @@ import rego.v1
 deny contains pods.malformed[_]
 
 deny contains {"msg": sprintf("container %q: the variable %v contains %s", [entry.name, variable.name, found]), "path": sprintf("%s/env/%d/value", [entry.path, i])} if {
-	some entry in pods.containers
+	some entry in pods.written
 	some i, variable in entry.container.env
 	found := credentials.named(variable.name, variable.value)
 }

@@ -21,6 +21,7 @@ deny contains {"msg": sprintf("the value of %q is readable by everybody who can 
 	value.class in {"base64", "text"}
 	value.length > 0
 	not value.placeholder
+	not value.harmless
 	not _is_public(key)
 }
 
