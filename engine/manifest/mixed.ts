@@ -18,7 +18,7 @@ const GROWTH_MAX = 8;
 
 /**
  * The sections of a file, as `reader` returns them; undefined if it must read the whole file, such as to report a fault.
- * @param isRendering set to remember large documents: renderings are read several times, and share their CRDs
+ * @param isRendering set to remember large and unusual documents: renderings are read several times, and share their CRDs
  */
 export function readMixed(
   bytes: Uint8Array,
@@ -34,8 +34,7 @@ export function readMixed(
   for (const [start, end] of ranges) {
     for (; newline >= 0 && newline < start; newline = bytes.indexOf(NEWLINE, newline + 1)) lines++;
     const chunk = bytes.subarray(start, end);
-    const read =
-      isRendering && chunk.length > LARGE_BYTES ? readOnce(chunk, reader) : readChunk(chunk, reader);
+    const read = isRendering ? readOnce(chunk, reader) : (readOrdinary(chunk) ?? readAlone(chunk, reader));
     if (read === undefined) return undefined;
     for (const { json, startLine, isOrdinary = false } of read) {
       jsonBytes += json.length;
@@ -51,14 +50,17 @@ const JSON_MAX_BYTES = 64 * 1024 * 1024;
 
 const LARGE_BYTES = 16 * 1024;
 const REMEMBERED_BYTES = 32 * 1024 * 1024;
-/** The sections of large documents by the digest of their text. */
+/** The sections of large and unusual documents by the digest of their text. */
 const remembered = { sections: new Map<string, readonly MixedSection[]>(), bytes: 0 };
 
 function readOnce(chunk: Uint8Array, reader: YamlReader): readonly MixedSection[] | undefined {
+  const isLarge = chunk.length > LARGE_BYTES;
+  const small = isLarge ? undefined : readOrdinary(chunk);
+  if (small !== undefined) return small;
   const digest = hash('sha256', chunk);
   const known = remembered.sections.get(digest);
   if (known !== undefined) return known;
-  const read = readChunk(chunk, reader);
+  const read = (isLarge ? readOrdinary(chunk) : undefined) ?? readAlone(chunk, reader);
   if (read === undefined) return undefined;
   if (remembered.bytes > REMEMBERED_BYTES) {
     remembered.sections.clear();
@@ -69,8 +71,8 @@ function readOnce(chunk: Uint8Array, reader: YamlReader): readonly MixedSection[
   return read;
 }
 
-const readChunk = (chunk: Uint8Array, reader: YamlReader): readonly MixedSection[] | undefined =>
-  readFast(chunk)?.map((section) => ({ ...section, isOrdinary: true })) ?? readAlone(chunk, reader);
+const readOrdinary = (chunk: Uint8Array): readonly MixedSection[] | undefined =>
+  readFast(chunk)?.map((section) => ({ ...section, isOrdinary: true }));
 
 function readAlone(chunk: Uint8Array, reader: YamlReader): readonly YamlSection[] | undefined {
   if (!BEGINS_AS_YAML.test(String.fromCharCode(chunk[0] ?? 0))) return undefined;

@@ -71,7 +71,7 @@ function numericKind(bytes: Uint8Array, from: number, to: number): PlainScalarTy
   // Go removes underscores before it parses a number, so `-_5` is -5.
   if (isSigned && leading === CHAR.underscore) return giveUp();
   if (!isDigit(leading)) return 'string';
-  if (hasOther(bytes, start, to)) return 'string';
+  if (hasOther(bytes, start, to) || isChecksum(bytes, start, to)) return 'string';
   if (first === 0x2b) return giveUp();
   return digitsKind(bytes, start, to, isSigned);
 }
@@ -82,6 +82,13 @@ function dotKind(bytes: Uint8Array, dot: number, to: number): PlainScalarType {
   const isSuspect = dot + 1 < to && (isDigit(next) || 'iInN'.includes(String.fromCharCode(next ?? 0)));
   return isSuspect ? giveUp() : 'string';
 }
+
+const CHECKSUM_MIN = 32;
+/** Hexadecimal digits without a prefix. `b` and `e` alone would not do, because binary numbers and exponents have them. */
+const CHECKSUM = /^(?=.*[acdf])[\da-f]+$/;
+
+const isChecksum = (bytes: Uint8Array, from: number, to: number): boolean =>
+  to - from >= CHECKSUM_MIN && CHECKSUM.test(Buffer.from(bytes.subarray(from, to)).toString('latin1'));
 
 function hasOther(bytes: Uint8Array, from: number, to: number): boolean {
   for (let at = from; at < to; at++) if (IN_NUMBERS[bytes[at] ?? 0] === 0) return true;

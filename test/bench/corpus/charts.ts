@@ -99,7 +99,7 @@ export const generatedCharts = (): readonly Files[] =>
       replicas: 1,
       registry: 'registry.example.com',
       tag: '1.0',
-      securityContext: SECURITY,
+      securityContext: index % 3 === 1 ? { privileged: true } : SECURITY,
       resources,
     };
     const values = { labels: { team: '{{ .Release.Namespace }}' }, common };
