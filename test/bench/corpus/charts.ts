@@ -143,7 +143,7 @@ export const generatedOverlays = (): Files =>
           labels: [{ pairs: { stage: name } }],
           images: [{ name: 'registry.example.com/app', newTag: `1.${index}` }],
           configMapGenerator: [{ name: 'settings', literals: [`STAGE=${name}`] }],
-          patches: [{ target: { kind: 'Deployment' }, patch: '[{op: add, path: /spec/replicas, value: 2}]' }],
+          patches: [{ target: { kind: 'Deployment' }, patch: '- {op: add, path: /spec/replicas, value: 2}' }],
         }),
       ];
       return [
