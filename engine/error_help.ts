@@ -74,7 +74,7 @@ export const ENGINE_HELP = {
   RENDER_SOURCE: {
     cause:
       'A Flux or Argo CD source has an unsupported field, or one folder is both chart and kustomization.',
-    fix: 'Change the field (docs/guides/charts.md), or use separate folders.',
+    fix: 'Change the field (docs/reference/rendering.md), or use separate folders.',
   },
   RENDER_DEADLINE: {
     cause: 'Rendering took more than 60 seconds.',

@@ -129,10 +129,10 @@ export function valuesFile(path: string): readonly ValueStep[] {
   return [{ kind: 'yaml', name: path, text: decodeValuesFile(path, readLocal(path)) }];
 }
 
-/** @throws {EngineError} RENDER_REMOTE for a URL, because nothing is fetched */
+/** @throws {EngineError} RENDER_REMOTE for a URL */
 export function readLocal(path: string): Uint8Array {
   if (/^[a-z][a-z0-9+.-]*:\/\//i.test(path))
-    throw new EngineError('RENDER_REMOTE', `${JSON.stringify(path)} is remote, and nothing is fetched`, {
+    throw new EngineError('RENDER_REMOTE', `${JSON.stringify(path)} is remote, and must be a local file`, {
       hint: 'download it, keep it in the repository, and name that file',
     });
   return readSource(path).bytes;
