@@ -56,6 +56,9 @@ export function readRequestSignature(
     : { time: Number(time), nonce, digest, signature: Buffer.from(signature, 'base64url') };
 }
 
-/** How the nonce of a login for requests begins. The token inside a signed statement is public, and has another nonce. */
-export const loginPrefix = (serverKey: Uint8Array): string =>
-  `countersign.${hash('sha256', serverKey, 'base64url')}.`;
+/**
+ * How the nonce of a login for requests begins. The token inside a signed statement is public, and has another nonce.
+ * @param address the server's address. The key alone is not enough, because another server can relay its proof
+ */
+export const loginPrefix = (serverKey: Uint8Array, address = ''): string =>
+  `countersign.${hash('sha256', Buffer.concat([serverKey, Buffer.from(address)]), 'base64url')}.`;

@@ -20,6 +20,8 @@ export interface TokenIssuer {
   /** The exact text that `iss` must have. */
   readonly issuer: string;
   readonly audience: string;
+  /** The addresses of the verifier. A token may also be for `AUDIENCE@ADDRESS`. */
+  readonly addresses?: readonly string[];
   readonly kind: IssuerKind;
   readonly keyring: Keyring;
   /**
@@ -73,7 +75,7 @@ const DIGEST = /^[\w-]{43}$/;
  * own list of issuers determines the keys, and `kid` selects one of them by its exact text.
  *
  * Shape: `token` is untrusted, and no content of it makes this function throw. `iss`, `aud`, `exp`, `iat` and `sub` are required; `aud`
- * must be exactly the configured audience.
+ * must be exactly the configured audience, alone or with one of the verifier's addresses.
  * @throws {AttestError} TOKEN_KEYS if the keys of the issuer cannot be loaded
  * @see https://openid.net/specs/openid-connect-core-1_0.html#IDTokenValidation
  */
@@ -132,7 +134,7 @@ function verified(
 ): Omit<VerifiedToken, 'keyId' | 'algorithm' | 'digest'> {
   const { iss, sub, jti, nonce } = claims;
   if (iss !== issuer.issuer) refuseToken('ISSUER', `the token comes from issuer ${quoteShort(iss)}`);
-  checkAudience(claims, issuer);
+  const audience = verifiedAudience(claims, issuer);
   const times = checkTimes(claims, now.getTime());
   if (typeof sub !== 'string' || sub === '' || sub.length > MAX_ID)
     return refuseToken('CLAIMS', 'the token names no subject');
@@ -147,7 +149,7 @@ function verified(
     kind: issuer.kind,
     issuer: issuer.issuer,
     subject: sub,
-    audience: issuer.audience,
+    audience,
     ...times,
     ...(jti === undefined ? {} : { id: jti }),
     claims,
@@ -156,11 +158,19 @@ function verified(
 }
 
 /** Refuses a token with further audiences, because any of them could pass the token on and use it here. */
-function checkAudience({ aud, azp }: Fields, { audience, allowsOtherAudiences }: TokenIssuer): void {
-  if (allowsOtherAudiences && azp === audience && Array.isArray(aud) && aud.includes(audience)) return;
+function verifiedAudience(
+  { aud, azp }: Fields,
+  { audience, addresses = [], allowsOtherAudiences }: TokenIssuer,
+): string {
+  if (allowsOtherAudiences && azp === audience && Array.isArray(aud) && aud.includes(audience))
+    return audience;
   const [only, second]: readonly unknown[] = Array.isArray(aud) ? aud : [aud];
-  if (only !== audience || second !== undefined)
-    refuseToken('AUDIENCE', `the token is for ${quoteShort(aud)}, not for ${JSON.stringify(audience)} alone`);
+  const own = [audience, ...addresses.map((address) => `${audience}@${address}`)].find((one) => one === only);
+  if (own !== undefined && second === undefined) return own;
+  return refuseToken(
+    'AUDIENCE',
+    `the token is for ${quoteShort(aud)}, not for ${JSON.stringify(audience)} alone`,
+  );
 }
 
 function checkTimes({ exp, iat, nbf }: Fields, nowMs: number): Pick<VerifiedToken, 'issuedAt' | 'expiresAt'> {

@@ -6,13 +6,14 @@ import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { oneLine } from '../../base/escape/log.ts';
 import { plural } from '../../base/text.ts';
+import { isProtected } from '../../engine/config/delivery.ts';
 import { hasDynamicNamespaces } from '../../engine/config/namespaces.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import { EngineError } from '../../engine/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { writeOutputFile, writing } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
-import { findProject } from '../../project/project.ts';
+import { findProject, type LoadedProject } from '../../project/project.ts';
 import type { AdoptedObjects } from '../../webhook/index.ts';
 import type { Args, Command } from '../args.ts';
 import { namespacesOf } from '../audit/namespaces.ts';
@@ -21,6 +22,9 @@ import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { environmentOf, refuseOtherCluster } from '../flags/project.ts';
 import type { Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
+import { refuseServerFlags, withAskedServer } from '../server/asked.ts';
+import { hasServer } from '../server/find.ts';
+import { SERVER_FLAGS } from '../server/flags.ts';
 import { adoptionSteps } from './steps.ts';
 import { adoptedText } from './text.ts';
 
@@ -31,7 +35,8 @@ export const adopt: Command = {
   details: [
     'Reads the cluster with your kubeconfig and changes nothing in it. Writes one file for each namespace, and prints the next commands.',
     'Objects of controllers and operators, release Secrets of Helm and values that the server assigns are left out. Secrets get only their keys.',
-    'Exit code: 0 the files were written; 3 there is nothing to adopt; 5 the cluster cannot be read.',
+    'If the Project has a server, it is asked for the objects of applications, which are left out too.',
+    'Exit code: 0 the files were written; 3 there is nothing to adopt; 5 the cluster or the server cannot be read.',
   ].join('\n'),
   flags: {
     env: { value: 'NAME', help: 'environment of the Project whose objects are adopted' },
@@ -43,6 +48,7 @@ export const adopt: Command = {
       multiple: true,
       help: 'resource to leave out, such as secrets, if you lack the right to list it',
     },
+    ...SERVER_FLAGS,
     kubeconfig: { value: 'FILE', help: 'kubeconfig of the cluster (default: the one that kubectl uses)' },
     context: { value: 'NAME', help: 'context of the kubeconfig (default the current one)' },
     cluster: {
@@ -58,9 +64,9 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     throw new UsageError('adopt takes no path', 'countersign adopt --env NAME [--out DIR]');
   const reader = openYamlReader(findInstallation().toolchain);
   const projectFile = args.text('project');
-  const project = findProject(projectFile, reader)?.project;
-  const environment = environmentOf(args, project);
-  if (project === undefined || environment === undefined)
+  const found = findProject(projectFile, reader);
+  const environment = environmentOf(args, found?.project);
+  if (found === undefined || environment === undefined)
     throw new UsageError(
       'adopt needs an environment',
       'declare it in a Project (countersign init makes one) and name it with --env',
@@ -68,7 +74,11 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   refuseOtherCluster(args.text('cluster'), environment);
   const folder = (args.text('out') ?? 'adopted').replace(/(?<=.)\/+$/, '');
   refuseFilled(folder);
-  const files = await withProgress(io, 'listing', () => adoptedFiles({ project, environment }, args, io));
+  const { project } = found;
+  const owners = await ownersIn(found, environment, args, io);
+  const files = await withProgress(io, 'listing', () =>
+    adoptedFiles({ project, environment, owners }, args, io),
+  );
   if (files.size === 0)
     throw new EngineError('INPUT_EMPTY', 'the cluster has no objects to adopt', {
       hint: 'check the namespaces of the environment, and the context of the kubeconfig',
@@ -78,10 +88,25 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     writeOutputFile(join(folder, name), adoptedText(manifests, reader));
     const reasons = [...Map.groupBy(leftOut, (why) => why)].map(([why, all]) => `${why}: ${all.length}`);
     const rest = reasons.length === 0 ? '' : `; left out (${reasons.join(', ')})`;
-    io.out(`${oneLine(join(folder, name))}: ${plural(manifests.length, 'object')}${rest}\n`);
+    io.out(`${oneLine(join(folder, name))}: ${plural(manifests.length, 'object')}${oneLine(rest)}\n`);
   }
   io.out(`\n${adoptionSteps({ project, projectFile, environment, folder })}`);
   return 0;
+}
+
+/** The application of each object that one has. Only a server knows them. */
+async function ownersIn(
+  found: LoadedProject,
+  environment: Environment,
+  args: Args,
+  io: Io,
+): Promise<ReadonlyMap<string, string>> {
+  if (isProtected(environment) && hasServer(found.project, environment)) {
+    const { readOwners } = await import('../server/changes.ts');
+    return withAskedServer(found, args, io, (server) => readOwners(server, environment.name));
+  }
+  refuseServerFlags(args, ['kubeconfig', 'context']);
+  return new Map();
 }
 
 /**
@@ -98,17 +123,22 @@ function refuseFilled(folder: string): void {
 
 /** Reads the cluster: one file for each namespace of the environment, and `cluster.yaml` for cluster-scoped objects. */
 async function adoptedFiles(
-  where: { readonly project: Project; readonly environment: Environment },
+  where: {
+    readonly project: Project;
+    readonly environment: Environment;
+    readonly owners: ReadonlyMap<string, string>;
+  },
   args: Args,
   io: Io,
 ): Promise<ReadonlyMap<string, AdoptedObjects>> {
-  const { project, environment } = where;
+  const { project, environment, owners } = where;
   const { openCluster } = await import('../../kube/index.ts');
   const { openAdoption, openAuditListing } = await import('../../webhook/index.ts');
   const cluster = await openCluster(kubeconfigOptions(args, io));
   const adoption = await openAdoption(cluster, {
     without: args.list('without'),
     customKinds: project.customKinds ?? [],
+    owners,
   });
   for (const version of adoption.unanswered)
     io.err(`warning: ${oneLine(version)} does not answer, so its objects are not adopted\n`);

@@ -30,7 +30,7 @@ export function adoptionSteps({ project, projectFile, environment, folder }: Nex
   const review = `review ${folder}/, and remove what should not run`;
   if (isProtected(environment) && serverFor(project, environment) !== undefined)
     return numbered([
-      `${review} and what you deploy from its own manifests`,
+      `${review} and what you will deploy from its own manifests`,
       `ask for the approvals; what runs stays as it is:\n     countersign deploy ${objects} --application ${ADOPTED}`,
     ]);
   return numbered([

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Chooses what signs a statement: `--key` or `--login`, and with a server by default the user's SSH key or else the login.
-import { loginPrefix } from '../../attest/requests/index.ts';
-import { readPublicKey } from '../../attest/sign/key.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
 import { type Person, personOfKey } from '../../engine/config/people.ts';
 import { personOfSshKey } from '../../engine/config/ssh.ts';
@@ -12,7 +10,7 @@ import { keyRequest } from '../flags/signing.ts';
 import { requiredFlag } from '../flags/values.ts';
 import { hasServer, settingsFor } from '../server/find.ts';
 import { openKey, signEnvelope, signWithKey } from '../sign/key.ts';
-import { logIn, loginToken } from '../sign/login.ts';
+import { logIn } from '../sign/login.ts';
 import { findSshSigner, signSshEnvelope, sshKeyIn } from '../sign/ssh.ts';
 import type { SigningContext } from './context.ts';
 
@@ -49,8 +47,8 @@ async function byLogin(context: SigningContext): Promise<StatementSigner> {
   } = context;
   const sign = (statement: Uint8Array): Promise<string> => logIn(statement, context);
   if (isById !== true || args.has('id-token')) return { sign };
-  const { publicKeyDer } = readPublicKey(settingsFor(project, environment).key);
-  const [, payload = ''] = (await loginToken(context, loginPrefix(publicKeyDer))).split('.');
+  const { serverLogin } = await import('../server/credential.ts');
+  const [, payload = ''] = (await serverLogin(context, settingsFor(project, environment))).split('.');
   const claims = parseJsonBytes(Buffer.from(payload, 'base64url'));
   const [issuer = '', subject = ''] = [textField(claims, 'iss'), textField(claims, 'sub')];
   return { sign, person: personOfToken(project, { issuer, subject, claims }) };

@@ -9,6 +9,7 @@ export type PersonEntry = { readonly text: string; readonly name: string; readon
   | { readonly kind: 'account'; readonly forge: ForgeHost; readonly username: string }
   | { readonly kind: 'file'; readonly file: string }
   | { readonly kind: 'email'; readonly email: string }
+  | { readonly kind: 'login'; readonly subject: string }
 );
 
 /** One entry of a list. `listed` is a person or a group that the Project has, and `group` is a group of the login's provider. */
@@ -71,6 +72,8 @@ function parseSource(
   text: string,
   forgeOf: (prefix: string) => ForgeHost,
 ): PersonEntry | Extract<Member, { kind: 'project' }> | undefined {
+  if (/^login:./.test(text))
+    return { kind: 'login', text, name: '', isNamed: false, subject: text.slice('login:'.length) };
   const [, prefix, path] = IN_FORGE.exec(text) ?? [];
   if (prefix !== undefined && path !== undefined) {
     const forge = forgeOf(prefix.toLowerCase());

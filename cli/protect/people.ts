@@ -19,6 +19,8 @@ export interface Roster {
 interface RosterOptions {
   /** Whether pinned accounts are fetched again. */
   readonly isRefresh: boolean;
+  /** The issuer of the login. */
+  readonly provider: string;
   readonly io: Io;
 }
 
@@ -61,6 +63,7 @@ async function personOf(
 ): Promise<Person> {
   if (entry.kind === 'account') return personOfAccount(entry, people, options);
   if (entry.kind === 'email') return personOfEmail(entry, people);
+  if (entry.kind === 'login') return personOfSubject(entry, people, options);
   const files = members.flatMap((one) => (one.kind === 'file' && one.name === entry.name ? [one.file] : []));
   return withKeys(named(people, entry.name), files.flatMap(keysInFile), undefined);
 }
@@ -78,6 +81,18 @@ function personOfEmail(entry: Entry<'email'>, people: readonly Person[]): Person
   const person = named(people, entry.name);
   if (person.email !== undefined && !entry.isNamed) throw nameTaken(entry, 'e-mail address');
   return { ...person, email: entry.email };
+}
+
+function personOfSubject(
+  entry: Entry<'login'>,
+  people: readonly Person[],
+  { provider }: RosterOptions,
+): Person {
+  const identity = { issuer: provider, subject: entry.subject };
+  const owner = personOfIdentity(people, identity);
+  if (owner !== undefined) return sameOwner(owner, entry);
+  const person = named(people, entry.name);
+  return { ...person, identities: [...(person.identities ?? []), identity] };
 }
 
 async function personOfAccount(

@@ -38,14 +38,16 @@ export async function plan(
   const start = members.some(({ kind }) => kind === 'group')
     ? await withGroupsScope(withProvider)
     : withProvider;
-  const roster = await rosterOf(start.people ?? [], members, { isRefresh, io });
+  const provider = start.issuers?.find(({ name }) => name === start.login?.issuer)?.issuer ?? '';
+  const roster = await rosterOf(start.people ?? [], members, { isRefresh, provider, io });
   const approvers = holdersOf(wanted.approvers, roster, start);
   const { settings, deployers } = deployersOf(
     roster.people.length === 0 ? start : { ...start, people: roster.people },
     wanted.deployers,
     roster,
   );
-  const namesLogin = login !== undefined || members.some(({ kind }) => kind === 'group' || kind === 'email');
+  const namesLogin =
+    login !== undefined || members.some(({ kind }) => ['group', 'email', 'login'].includes(kind));
   const roles: Roles = {
     approvers,
     need: wanted.need,
@@ -75,7 +77,11 @@ function refuseMisplaced({ login }: Settings, wanted: Protection): void {
     );
   const members = [...wanted.approvers, ...wanted.deployers];
   const [byLogin] = members.flatMap((one) =>
-    one.kind === 'group' ? [`group:${one.group}`] : one.kind === 'email' ? [one.text] : [],
+    one.kind === 'group'
+      ? [`group:${one.group}`]
+      : one.kind === 'email' || one.kind === 'login'
+        ? [one.text]
+        : [],
   );
   if (byLogin !== undefined && login === undefined && wanted.login === undefined)
     throw new UsageError(`${JSON.stringify(byLogin)} requires a login`, 'add --login URL --client-id ID');

@@ -32,7 +32,7 @@ export const protect: Command = {
   positionals: 'NAMESPACE…',
   details: [
     'PEOPLE is a list with commas. gitlab:bob, github:bob and gitlab.example.com:bob fetch the SSH keys of an account once and pin them.',
-    'bob=bob.pub reads a file, and bob alone is a person or group that the Project has. With a login, bob@shop.example and group:sre work too.',
+    'bob=bob.pub reads a file, and bob alone is a person or group that the Project has. With a login, bob@shop.example, bob=login:SUBJECT and group:sre work too.',
     'NAME= before an entry sets the name of the person, and entries with the same name are one person.',
     'GITLAB_HOST or GH_HOST chooses your own forge, and GITLAB_TOKEN, GH_TOKEN or GH_ENTERPRISE_TOKEN gives a token for it.',
     'Run it again to change the lists. It touches no cluster: countersign install puts the Project in force.',

@@ -6,7 +6,7 @@ import { assignRoles } from '../../engine/approvals/approval.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
 import { unrecognisedApprovers } from '../../engine/config/job_users.ts';
 import { hasDynamicNamespaces, needsCluster, takenFrom } from '../../engine/config/namespaces.ts';
-import { isAmong, type Person, providerGroups } from '../../engine/config/people.ts';
+import { isAmong, mayCountAgain, type Person, providerGroups } from '../../engine/config/people.ts';
 import type { Environment, ProjectIssuer } from '../../engine/config/project.ts';
 import type { Notifier } from '../../project/host.ts';
 import { UsageError } from '../exit.ts';
@@ -81,12 +81,13 @@ function refuseSharedKey({ people = [] }: Settings): void {
       );
 }
 
-function refuseUnknownToLogin(settings: Settings): void {
-  const unknown = settings.login?.groups && settings.people?.find((one) => !hasLogin(one, settings));
+function refuseUnknownToLogin({ people, login, issuers }: Settings): void {
+  const provider = issuers?.find(({ name }) => name === login?.issuer)?.issuer ?? '';
+  const unknown = people?.find((one) => mayCountAgain(one, login, provider));
   if (unknown !== undefined)
     throw new UsageError(
-      `${unknown.name} has no e-mail address, and could count again as a member of a group of the provider`,
-      `add ${unknown.name}=ADDRESS to the list that names them, or email to their entry under people`,
+      `${unknown.name} has no account at the provider, and could count again as a member of one of its groups`,
+      `add ${unknown.name}=login:SUBJECT to the list that names them; SUBJECT is the claim "sub" of their id tokens`,
     );
 }
 
@@ -120,7 +121,7 @@ export function warnOfJobs(settings: Settings, environment: Environment, { warn 
     if (hasMembers)
       warn(
         `jobs of ${issuer} cannot recognise members of the provider's groups; so a job is refused unless a person with a listed account starts it`,
-        `add those who start jobs to --deployers with the address of their login, as in alice=${kind}:USER,alice=ADDRESS`,
+        `add those who start jobs to --deployers with their account at the provider, as in alice=${kind}:USER,alice=login:SUBJECT`,
       );
   }
   const stuck = approvers.filter((one) => !isReachable(settings, environment, one));

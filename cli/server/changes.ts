@@ -71,6 +71,20 @@ export function readApplication(
   return call(server, { path, resultName: 'objects' }, isApplication);
 }
 
+/** For the id of each object that a change in force has: its application. Adopted objects belong to none. */
+export async function readOwners(server: Server, environment: string): Promise<ReadonlyMap<string, string>> {
+  const isList = (
+    value: unknown,
+  ): value is { applications: readonly { name: string; objects: string[] }[] } =>
+    isListOf(
+      at(value, 'applications'),
+      (one) => hasTexts(one, 'name') && isListOf(at(one, 'objects'), isText),
+    );
+  const request = { path: pathOf('applications', { environment }), resultName: 'applications' };
+  const { applications } = await call(server, request, isList);
+  return new Map(applications.flatMap(({ name, objects }) => objects.map((id) => [id, name] as const)));
+}
+
 /** Has the server allow the return to the application's previous set. */
 export function requestRollback(
   server: Server,

@@ -10,10 +10,12 @@ import {
   requestMessage,
   signatureHeader,
 } from '../../attest/requests/index.ts';
+import { readPublicKey } from '../../attest/sign/key.ts';
 import { githubToken } from '../../attest/sign/keyless/token.ts';
 import { isKeyUri } from '../../attest/sign/source.ts';
 import { at } from '../../base/json/fields.ts';
 import { parseStrict } from '../../base/json/strict.ts';
+import { addressOfServer, type ServerSettings } from '../../engine/config/server.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
@@ -33,31 +35,39 @@ export interface CallerContext {
   readonly io: Io;
 }
 
+type Recipient = Pick<ServerSettings, 'key' | 'url' | 'service'>;
+
+/** The Service that `install` creates by default. */
+const OWN_SERVICE = 'countersign/countersign';
 const VARIABLE = 'COUNTERSIGN_ID_TOKEN';
 /** A credential is renewed this long before its end, which allows for a server's clock that is ahead. */
 const MARGIN_MS = 2 * 60_000;
 
 /**
  * Takes the first of these: a flag, the token of a CI job, an SSH key of a listed person, the login.
- * @param serverKey the server's record key (SPKI DER)
  * @throws {UsageError} if the caller has none
  */
-export async function chooseCredential(context: CallerContext, serverKey: Uint8Array): Promise<Credential> {
+export async function chooseCredential(context: CallerContext, server: Recipient): Promise<Credential> {
   const {
     found: { project },
     args,
     io,
   } = context;
-  const login = bearer(() => loginToken(context, loginPrefix(serverKey)));
+  const serverKey = readPublicKey(server.key).publicKeyDer;
+  const login = bearer(() => serverLogin(context, server));
   const [name, keyFile] = [args.text('id-token'), args.text('key')];
   // A file is read each time, so that a job can renew a token that expires.
-  if (name !== undefined) return bearer(async () => readToken(name, io));
+  if (name !== undefined) return givenToken(name, server, io);
   if (keyFile === undefined && args.has('login')) return login;
   const named = keyFile === undefined ? undefined : await findSshSigner(project, io, keyFile);
-  if (named !== undefined) return signing(named, serverKey, io);
+  if (named !== undefined) {
+    const signed = signing(named, serverKey, io);
+    // A bot's key would hide the person who has started the job, who could then approve the change.
+    return (request) => ((asksForChange(request) && jobCredential(context, server)) || signed)(request);
+  }
   // Another kind of key, in a file or in a KMS, signs only statements. The request then needs one of the other credentials.
   if (keyFile !== undefined && !isKeyUri(keyFile)) readSource(keyFile);
-  const job = jobCredential(context);
+  const job = jobCredential(context, server);
   if (job !== undefined) return job;
   const own = await findSshSigner(project, io);
   if (own !== undefined) return signing(own, serverKey, io);
@@ -68,13 +78,44 @@ export async function chooseCredential(context: CallerContext, serverKey: Uint8A
   );
 }
 
+/** Anybody who can edit a checkout chooses the address in its Project, but controls neither this machine nor the default Service. */
+const isOwnAddress = (address: string): boolean =>
+  address === OWN_SERVICE || URL.parse(address)?.hostname === '127.0.0.1';
+
+/** The person's id token for requests, which is worthless at another address. Rejects as `loginToken` does */
+export function serverLogin(context: CallerContext, server: Recipient): Promise<string> {
+  const [{ publicKeyDer }, address] = [readPublicKey(server.key), addressOfServer(server)];
+  return loginToken(context, loginPrefix(publicKeyDer, isOwnAddress(address) ? '' : address));
+}
+
+const asksForChange = ({ path, body }: ServerRequest): boolean =>
+  body !== undefined && /^\/v1\/(?:changes|check)(?:\?|$)/.test(path);
+
 const bearer =
   (token: () => Promise<string>): Credential =>
   async () =>
     `Bearer ${await token()}`;
 
-function jobCredential({ found, io }: CallerContext): Credential | undefined {
-  if (io.env[VARIABLE]) return bearer(async () => readToken(VARIABLE, io));
+const claimOf = (token: string, name: string): unknown =>
+  at(parseStrict(Buffer.from(token.split('.')[1] ?? '', 'base64url'))?.value, name);
+
+/** Sends a job's token only to the address in its audience, which the job has chosen. Any other recipient could use it at the real server. */
+function givenToken(name: string, server: Recipient, io: Io): Credential {
+  const address = addressOfServer(server);
+  return bearer(async () => {
+    const token = readToken(name, io);
+    const [audience] = [claimOf(token, 'aud')].flat();
+    if (isOwnAddress(address) || (typeof audience === 'string' && audience.endsWith(`@${address}`)))
+      return token;
+    throw new UsageError(
+      `the id token is not for ${JSON.stringify(address)}, which the Project names as its server, so nothing was sent`,
+      `if that is your server, let the job request its token with the audience ${JSON.stringify(`AUDIENCE@${address}`)}, where AUDIENCE is that of the issuer`,
+    );
+  });
+}
+
+function jobCredential({ found, io }: CallerContext, server: Recipient): Credential | undefined {
+  if (io.env[VARIABLE]) return givenToken(VARIABLE, server, io);
   const [url, secret] = [io.env['ACTIONS_ID_TOKEN_REQUEST_URL'], io.env['ACTIONS_ID_TOKEN_REQUEST_TOKEN']];
   const audience = found.project.issuers?.find(({ kind }) => kind === 'github')?.audience;
   if (!url || !secret || audience === undefined) return undefined;
@@ -87,8 +128,8 @@ function jobCredential({ found, io }: CallerContext): Credential | undefined {
   let last: { readonly token: string; readonly untilMs: number } | undefined;
   return bearer(async () => {
     if (last === undefined || io.now().getTime() >= last.untilMs) {
-      const token = await githubToken(url, secret, audience);
-      const expires = at(parseStrict(Buffer.from(token.split('.')[1] ?? '', 'base64url'))?.value, 'exp');
+      const token = await githubToken(url, secret, `${audience}@${addressOfServer(server)}`);
+      const expires = claimOf(token, 'exp');
       last = { token, untilMs: typeof expires === 'number' ? expires * 1_000 - MARGIN_MS : 0 };
     }
     return last.token;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Opens the server that the Project names: finds it, verifies its key, and sends each request with the caller's credential.
-import { readPublicKey } from '../../attest/sign/key.ts';
 import { errorField } from '../../base/error.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { type ServerSettings, serversOf } from '../../engine/config/server.ts';
@@ -70,7 +69,7 @@ export async function openServer(choice: ServerChoice): Promise<Server & ServerC
       // The signature must cover the path in the form in which it is sent.
       const { pathname, search } = new URL(stated.path, 'https://server');
       const request = { ...stated, path: `${pathname}${search}` };
-      credential ??= chooseCredential(choice, readPublicKey(settings.key).publicKeyDer);
+      credential ??= chooseCredential(choice, settings);
       const authorization = await (await credential)(request);
       // The second attempt has the same signature, so a server that has acted on the first one refuses it.
       return attempt(request, authorization).catch((error: unknown) => {

@@ -54,6 +54,8 @@ export interface ChangeOrigin {
     readonly trust: 'verified' | 'asserted';
     /** The subject at the login's issuer, unless the Project lists it. It stays the same when an address changes. */
     readonly account?: string;
+    /** If `id` is the listed subject of a job: the person who started that job. They count as an author. */
+    readonly starter?: string;
   };
   readonly authors: readonly string[];
   /** The people who have asked a server for the same objects before. They count as authors. */
@@ -364,7 +366,7 @@ export function approvalFindings(
         ? 'the requester is not known, so requester and approver could be the same person'
         : `requester ${JSON.stringify(requester.id)} is only claimed, not proved`,
       requester?.how === 'oidc'
-        ? unknownAccountRemedy(requester.id)
+        ? unknownAccountRemedy(requester.starter ?? requester.id, requirement)
         : isBeforeDeploy
           ? DEPLOY_REMEDY
           : 'sign the record with the key of a person in the Project (--record, --key), or set requester: asserted for the environment',
@@ -372,8 +374,10 @@ export function approvalFindings(
   ];
 }
 
-/** The token is valid, but its holder could be one of the approvers. `id` is an address, or an issuer and a subject. */
-function unknownAccountRemedy(id: string): string {
+/** The token is valid, but its holder could be one of the approvers. `id` is a listed name, an address, or an issuer and a subject. */
+function unknownAccountRemedy(id: string, { people }: ApprovalRequirement): string {
+  if (people.some(({ name }) => name === id))
+    return `an address can change, so list this person's account at the provider: add ${id}=login:SUBJECT to countersign protect --deployers, and run countersign install`;
   const [issuer, subject] = id.split(/ (.*)/s);
   const entry =
     subject === undefined

@@ -2,7 +2,14 @@
 // Finds the person who started a job in GitLab or GitHub, and decides whether an unlisted developer is provably none of the approvers.
 import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
 import { addressOf, personOfAddress, resemblesListed } from './logins.ts';
-import { isAmong, type Person, personOfIdentity, providerGroups } from './people.ts';
+import {
+  hasAccountAt,
+  hasOnlyAddress,
+  isAmong,
+  type Person,
+  personOfIdentity,
+  providerGroups,
+} from './people.ts';
 import type { Environment, Project } from './project.ts';
 
 /** The account that started a job. `subject` is its number, and `email` its address, which only GitLab states. */
@@ -52,12 +59,30 @@ export function personOfJob(project: Project, user: JobUser): Person | undefined
   return owners.find((one) => one !== undefined) ?? personOfAddress(others, user.email);
 }
 
-const hasAccountAt = ({ identities = [] }: Person, issuers: readonly string[]): boolean =>
-  identities.some(({ issuer }) => issuers.includes(issuer));
+const approversOf = (environments: readonly Environment[]): readonly string[] =>
+  environments.flatMap(({ approvals = [] }) => approvals.flatMap((rule) => rule.from));
+
+/**
+ * Whether the listed person who started a job could approve under another name, as a member of the provider's groups. Their listed address
+ * may be out of date, so only their account at the provider rules that out.
+ */
+export function mayApproveUnlisted(
+  { login, issuers = [] }: Project,
+  environments: readonly Environment[],
+  { person, user }: { readonly person: Person; readonly user: JobUser },
+): boolean {
+  const from = approversOf(environments);
+  const provider = issuers.flatMap(({ name, issuer }) => (name === login?.issuer ? [issuer] : []));
+  return (
+    providerGroups(login).some((group) => from.includes(group)) &&
+    !provider.includes(user.issuer) &&
+    !hasAccountAt(person, provider)
+  );
+}
 
 /** Whether the token of an unlisted user's job tells that user apart from everybody who may approve in these environments. */
 export function isToldApart(project: Project, environments: readonly Environment[], user: JobUser): boolean {
-  const from = environments.flatMap(({ approvals = [] }) => approvals.flatMap((rule) => rule.from));
+  const from = approversOf(environments);
   if (
     from.length === 0 ||
     user.isMachine ||
@@ -81,9 +106,7 @@ export function unrecognisedApprovers(
   const isOpen = providerGroups(login).some((group) => from.includes(group));
   const isLogin = issuers.some(({ name, issuer }) => name === login?.issuer && issuer === jobs.issuer);
   const accounts = accountIssuers(project, jobs);
-  const signsOnlyByLogin = ({ keys = [], ssh = [], identities = [] }: Person): boolean =>
-    keys.length + ssh.length + identities.length === 0;
-  const isKnown = (one: Person): boolean => hasAccountAt(one, accounts) || (isLogin && signsOnlyByLogin(one));
+  const isKnown = (one: Person): boolean => hasAccountAt(one, accounts) || (isLogin && hasOnlyAddress(one));
   return {
     // Any listed person may be in a group of the provider.
     people: people.filter((one) => (isOpen || isAmong(one, from)) && !isKnown(one)),

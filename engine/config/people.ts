@@ -218,20 +218,34 @@ function loginFaults(stated: PeopleSettings): readonly SchemaFault[] {
   return [{ message, pointer: '/login/issuer' }];
 }
 
-/** With groups of the provider, the login must recognise every listed person. Otherwise they could sign again as an unlisted member. */
+export const hasAccountAt = ({ identities = [] }: Person, issuers: readonly string[]): boolean =>
+  identities.some(({ issuer }) => issuers.includes(issuer));
+
+/** Whether a person has no key and no listed account, so that only their address names them. */
+export const hasOnlyAddress = ({ keys = [], ssh = [], identities = [] }: Person): boolean =>
+  keys.length + ssh.length + identities.length === 0;
+
+/**
+ * Whether a listed person could sign again as an unlisted member of the provider's groups. An address can go out of date. The account then
+ * links two logins, but nothing links a login with a key or with an account elsewhere.
+ */
+export function mayCountAgain(person: Person, login: LoginRule | undefined, issuer: string): boolean {
+  if (login?.groups === undefined || hasAccountAt(person, [issuer])) return false;
+  return login.groups.names === 'subject' || person.email === undefined || !hasOnlyAddress(person);
+}
+
+/** With groups of the provider, the login must recognise every listed person. */
 function memberFaults({ login, people = [] }: PeopleSettings, issuer: string): readonly SchemaFault[] {
-  if (login?.groups === undefined) return [];
-  const isByAddress = login.groups.names !== 'subject';
-  const needed = `${isByAddress ? 'an email or ' : ''}an identity at ${JSON.stringify(issuer)}`;
   const groups = providerGroups(login);
-  return people.flatMap(({ name, email, identities = [] }, index) => {
+  return people.flatMap((person, index) => {
+    const { name } = person;
     const pointer = `/people/${index}`;
     if (groups.includes(name))
       return [{ message: `group ${JSON.stringify(name)} has the same name as a person`, pointer }];
-    if ((isByAddress && email !== undefined) || identities.some((one) => one.issuer === issuer)) return [];
+    if (!mayCountAgain(person, login, issuer)) return [];
     return [
       {
-        message: `${JSON.stringify(name)} needs ${needed}, or could count again as a member of login.groups`,
+        message: `${JSON.stringify(name)} needs an identity at ${JSON.stringify(issuer)}, or could count again as a member of login.groups`,
         pointer,
       },
     ];

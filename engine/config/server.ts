@@ -20,6 +20,10 @@ export function serverFor(
   return all.find((one) => one.cluster === cluster) ?? all.find((one) => one.cluster === undefined);
 }
 
+/** The address to which commands connect. The audience `AUDIENCE@ADDRESS` makes an id token worthless at every other address. */
+export const addressOfServer = ({ url, service = '' }: Pick<ServerSettings, 'url' | 'service'>): string =>
+  url?.replace(/\/$/, '') ?? service;
+
 /** Adds what `server` stands for: its key signs records of its environments, its ledger is trusted, and it is its own record source. */
 export function withServers(project: Project): Project {
   const servers = serversOf(project);

@@ -8,6 +8,7 @@ import {
   type TokenIssuer,
 } from '../../attest/tokens/index.ts';
 import type { Project, ProjectIssuer } from '../../engine/config/project.ts';
+import { addressOfServer, serversOf } from '../../engine/config/server.ts';
 import { publishedKeyring, storedKeyring } from './login.ts';
 
 /**
@@ -17,7 +18,8 @@ import { publishedKeyring, storedKeyring } from './login.ts';
 export const issuersOf = ({
   issuers = [],
   login,
-}: Pick<Project, 'issuers' | 'login'>): readonly TokenIssuer[] =>
+  server = [],
+}: Pick<Project, 'issuers' | 'login' | 'server'>): readonly TokenIssuer[] =>
   issuers.map((stated) => {
     const { name, issuer, audience, kind } = stated;
     // A statement that was signed by login contains an id token. Its readers must not be able to use that token to pose as the signer.
@@ -25,7 +27,8 @@ export const issuersOf = ({
     const keyring = stated.jwks
       ? keyringOf(stated.jwks)
       : publishedKeyring({ issuers, ...(login && { login }) }, stated);
-    return { name, issuer, audience, kind, keyring, refusesSignatures };
+    const addresses = serversOf({ server }).map(addressOfServer);
+    return { name, issuer, audience, addresses, kind, keyring, refusesSignatures };
   });
 
 function keyringOf(jwks: NonNullable<ProjectIssuer['jwks']>): Keyring {

@@ -15,7 +15,13 @@ import {
   type StatementsInForce,
   verifiedAt,
 } from '../../engine/approvals/index.ts';
-import { isToldApart, jobUserOf, personOfJob } from '../../engine/config/job_users.ts';
+import {
+  isToldApart,
+  type JobUser,
+  jobUserOf,
+  mayApproveUnlisted,
+  personOfJob,
+} from '../../engine/config/job_users.ts';
 import {
   type LoginFacts,
   loginFacts,
@@ -141,6 +147,7 @@ interface Named {
   readonly how: 'oidc' | 'key';
   readonly isProved: boolean;
   readonly account?: string;
+  readonly starter?: string;
 }
 
 /**
@@ -169,7 +176,12 @@ export function identifyRequester({ project }: LoadedProject, evidence: Requeste
     const { isProved, ...who } = first;
     return {
       requester: { ...who, trust: isProved ? 'verified' : 'asserted' },
-      authors: [...authors, ...others.map(({ id }) => id), ...named],
+      authors: [
+        ...authors,
+        ...others.map(({ id }) => id),
+        ...all.flatMap(({ starter }) => starter ?? []),
+        ...named,
+      ],
     };
   }
   if (requester === undefined) return { authors };
@@ -178,11 +190,33 @@ export function identifyRequester({ project }: LoadedProject, evidence: Requeste
 
 /** Names the holder of a token. Somebody who is not listed gets the name under which their login would approve. */
 function namedBy(token: JsonObject, project: Project, environments: readonly Environment[]): Named {
-  const person = personOfToken(project, token);
-  if (person !== undefined) return { id: person.name, how: 'oidc', isProved: true };
-  const user = jobUserOf(token);
-  const id = unlistedName(project.login, user ?? factsOf(project, token));
-  return { id, how: 'oidc', isProved: user !== undefined && isToldApart(project, environments, user) };
+  const [person, user] = [personOfToken(project, token), jobUserOf(token)];
+  if (user === undefined) {
+    const id = person?.name ?? unlistedName(project.login, factsOf(project, token));
+    return { id, how: 'oidc', isProved: person !== undefined };
+  }
+  const starter = starterOf(user, project, environments);
+  if (person === undefined || person.name === starter.id) return starter;
+  // The Project lists the job's subject, which everybody who can start that job shares.
+  return environments.some(({ approvals = [] }) => approvals.length > 0)
+    ? { ...starter, id: person.name, starter: starter.id }
+    : { id: person.name, how: 'oidc', isProved: true };
+}
+
+/** Names the user who started a job. */
+function starterOf(user: JobUser, project: Project, environments: readonly Environment[]): Named {
+  const person = personOfJob(project, user);
+  return person === undefined
+    ? {
+        id: unlistedName(project.login, user),
+        how: 'oidc',
+        isProved: isToldApart(project, environments, user),
+      }
+    : {
+        id: person.name,
+        how: 'oidc',
+        isProved: !mayApproveUnlisted(project, environments, { person, user }),
+      };
 }
 
 /** The subject that an approval by the login of a token's holder would have, if that person is not listed under it. */

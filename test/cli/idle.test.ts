@@ -377,7 +377,8 @@ describe('every flag', () => {
       flag.needs !== undefined ||
       flag.excludes !== undefined ||
       OF_LANGUAGE.includes(name) ||
-      ([...ASKING, ...SIGNING, ...READING, 'deploy'].includes(command) && OF_SERVER.includes(name)) ||
+      ([...ASKING, ...SIGNING, ...READING, 'deploy', 'adopt'].includes(command) &&
+        OF_SERVER.includes(name)) ||
       (SIGNING.includes(command) && name === 'yes') ||
       (['check', 'render', 'approve', 'reject', 'deploy'].includes(command) && OF_RENDERING.includes(name)) ||
       (['render', 'deploy'].includes(command) && Object.hasOwn(REGISTRY_FLAGS, name)) ||

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Three replicas on one database take requests for changes.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { openPublished } from '../../attest/ledger/postgres/published.ts';
 import { readChange, readContent } from '../../cli/server/changes.ts';
 import { configMap, type Desk, openDesk } from '../webhook/api/desk.ts';
 import { HAS_POSTGRES, type Server, startServer } from './server.ts';
@@ -10,9 +12,11 @@ const REPLICAS = [0, 1, 2];
 (HAS_POSTGRES ? describe : describe.skip)('replicas that share a database', () => {
   let server: Server;
   let desk: Desk;
+  let url: string;
   beforeAll(async () => {
     server = await startServer();
-    desk = await openDesk(await server.database());
+    url = await server.database();
+    desk = await openDesk(url);
   }, 180_000);
   afterAll(async () => {
     await desk.close();
@@ -46,5 +50,16 @@ const REPLICAS = [0, 1, 2];
     );
     const states = await Promise.all(changes.map(async ({ set }) => (await readChange(on(0), set)).state));
     expect(states.sort()).toEqual(['superseded', 'superseded', 'waiting']);
+  }, 60_000);
+
+  it('delete the rows of old requests', async () => {
+    const files = openPublished(url);
+    const count = async () =>
+      (await files.names())?.filter((name) => /^(request|content)-/.test(name)).length;
+    desk.passDays(31);
+    await desk.restart();
+    // The latest checks of "web" and "race" stay, with two rows each.
+    for (let tries = 0; (await count()) !== 4 && tries < 200; tries++) await sleep(100);
+    expect(await count().finally(files.close)).toBe(4);
   }, 60_000);
 });

@@ -23,6 +23,7 @@ import { TOKEN_SKEW_MS } from '../../attest/tokens/token.ts';
 import type { Identity } from '../../engine/config/deployers.ts';
 import { oidcOf } from '../../engine/config/oidc.ts';
 import type { Project } from '../../engine/config/project.ts';
+import { addressOfServer, serversOf } from '../../engine/config/server.ts';
 import { personOfSshKey } from '../../engine/config/ssh.ts';
 import { personOfToken } from '../../project/people/standing.ts';
 import { WebhookError } from '../error.ts';
@@ -68,9 +69,10 @@ async function verifyBearer(
   if (!verdict.ok) throw callerRefused(verdict.reason);
   const { token } = verdict;
   const { nonce } = token.claims;
+  const prefixes = ['', ...serversOf(project).map(addressOfServer)].map((one) => loginPrefix(serverKey, one));
   if (
     isLoginToken(project, token) &&
-    !(typeof nonce === 'string' && nonce.startsWith(loginPrefix(serverKey)))
+    !(typeof nonce === 'string' && prefixes.some((prefix) => nonce.startsWith(prefix)))
   )
     throw callerRefused(
       'the token comes from the login of a person, and was not issued for this server',

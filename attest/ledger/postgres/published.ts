@@ -12,6 +12,8 @@ export interface PublishedFiles {
   /** The bytes. Undefined if the file is missing or has more than `maxBytes`. */
   get(name: string, maxBytes: number): Promise<Uint8Array | undefined>;
   put(name: string, bytes: Uint8Array): Promise<void>;
+  /** A missing file is no error. */
+  delete(name: string): Promise<void>;
   /** Whether the user has the rights for `put`, and the database accepts writes. */
   mayPut(): Promise<boolean>;
   close(): Promise<void>;
@@ -28,6 +30,7 @@ const GET = 'SELECT bytes FROM countersign.published WHERE name = $1 AND length(
 const PUT = `
   INSERT INTO countersign.published AS kept (name, bytes) VALUES ($1, $2)
   ON CONFLICT (name) DO UPDATE SET bytes = excluded.bytes WHERE kept.bytes <> excluded.bytes`;
+const DELETE = 'DELETE FROM countersign.published WHERE name = $1';
 const MAY_PUT = `
   SELECT current_setting('transaction_read_only') = 'off' AND coalesce(
     has_table_privilege(to_regclass('countersign.published'), 'INSERT') AND has_table_privilege(to_regclass('countersign.published'), 'UPDATE'),
@@ -49,6 +52,7 @@ export function openPublished(url: string): PublishedFiles {
       if (!(await isThere())) await (await database.get()).transact((inOne) => inOne({ text: SCHEMA }));
       await query(PUT, name, Buffer.from(bytes));
     },
+    delete: async (name) => void (await query(DELETE, name)),
     mayPut: async () => {
       if (await may()) return true;
       // The connection may lead to a former primary.

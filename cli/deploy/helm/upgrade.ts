@@ -7,6 +7,7 @@ import { isDefinitionId } from '../../../engine/delivery/ids.ts';
 import type { Source } from '../../../engine/manifest/index.ts';
 import type { ChartSource, RenderedStream } from '../../../engine/render/index.ts';
 import { type SettledRendering, settleRendering } from '../../../engine/render/stable.ts';
+import { ClusterError } from '../../../kube/error.ts';
 import { UsageError } from '../../exit.ts';
 import { type Writes, write } from '../apply.ts';
 import { type Apply, ApplyError, type Change, type InCluster } from '../deployment.ts';
@@ -65,6 +66,7 @@ const MISSING_KIND = /no matches for kind|ensure CRDs are installed/;
 /** Rejects with {UsageError}; {EngineError} RENDER_FAILED; {ClusterError} CLUSTER_* */
 export async function renderForRelease(source: ChartSource, run: InCluster): Promise<RenderedChart> {
   const { namespace } = source.job;
+  await refuseMissingNamespace(namespace, run);
   const release = await openRelease(run.args.text('release') ?? run.application, namespace, run);
   const history = await release.history();
   const upgrade = {
@@ -84,6 +86,17 @@ export async function renderForRelease(source: ChartSource, run: InCluster): Pro
     warnings: [],
     prepare: (writes) => prepare(writes, state, upgrade),
   };
+}
+
+/** Helm stores its release in the namespace before it applies anything, so no change can bring that Namespace along. */
+async function refuseMissingNamespace(namespace: string, { cluster }: InCluster): Promise<void> {
+  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}`;
+  if ((await cluster.api.ask({ path, returnsRefusal: true })).status === 404)
+    throw new ClusterError(
+      'CLUSTER_REFUSED',
+      `the namespace ${JSON.stringify(namespace)} does not exist, so nobody is asked`,
+      { hint: 'deploy a file with the Namespace first, as an application of its own' },
+    );
 }
 
 async function stateOf(history: readonly Revision[], upgrade: Upgrade): Promise<ReleaseState> {
@@ -145,26 +158,10 @@ function settled([first, second]: readonly [Source, Source], upgrade: Upgrade): 
 }
 
 async function prepare({ objects, deletes }: Writes, state: ReleaseState, upgrade: Upgrade): Promise<Apply> {
-  const { run, release, chart, namespace } = upgrade;
-  const spaceId = `/Namespace//${namespace}`;
-  const space = Buffer.from(
-    JSON.stringify({
-      apiVersion: 'v1',
-      kind: 'Namespace',
-      metadata: { name: namespace, labels: { name: namespace } },
-    }),
-  );
-  // A user who may not read the Namespace cannot create it either.
-  const lacksNamespace =
-    (await run.cluster.api.ask({ path: `/api/v1/namespaces/${namespace}`, returnsRefusal: true })).status ===
-    404;
+  const { run, release, chart } = upgrade;
   const inCrds = documentsOf(chart.sourceOf(''), upgrade);
   const definitions = only(objects, (id) => inCrds.has(id));
-  await refuseUnreleasable(
-    release,
-    { objects: new Map([...(lacksNamespace ? [[spaceId, space] as const] : []), ...objects]), deletes },
-    run,
-  );
+  await refuseUnreleasable(release, { objects, deletes }, run);
   // Helm's own dry run finds objects that belong to another release.
   if (state.done === undefined && state.redone === undefined) {
     const result = await release.helm([...chart.upgrade, ...DRY_RUN]);
@@ -182,7 +179,7 @@ async function prepare({ objects, deletes }: Writes, state: ReleaseState, upgrad
     if (now.redone !== undefined) await release.drop(now.redone);
     await write({ objects: definitions, deletes: [] }, run);
     if (now.done !== undefined) await repair(now.done, change, upgrade);
-    else await runUpgrade(change, isPrepared ? await dryRun() : tried, lacksNamespace, upgrade);
+    else await runUpgrade(change, isPrepared ? await dryRun() : tried, upgrade);
     // Helm 3 sends no request for an unchanged Secret, and the server knows a Secret only from a request.
     const secrets = only(objects, (id, json) => isSecretId(id) && !isHookObject(json));
     for (const id of secrets.keys()) await run.cluster.patch(id, Buffer.from('{}'));
@@ -199,21 +196,12 @@ function refuseDifferences(change: Change, source: Source, upgrade: Upgrade): vo
   ]);
 }
 
-async function runUpgrade(
-  change: Change,
-  result: ProgramResult,
-  lacksNamespace: boolean,
-  upgrade: Upgrade,
-): Promise<void> {
+async function runUpgrade(change: Change, result: ProgramResult, upgrade: Upgrade): Promise<void> {
   const { release, chart } = upgrade;
   if (!result.isSuccess) throw new ApplyError('helm', 'the dry run of Helm failed', errorLines(result));
   const content = contentOf(result);
   refuseDifferences(change, chart.sourceOf(content.stream), upgrade);
-  await release.change([
-    ...chart.upgrade,
-    ...conflictFlags(release, content),
-    ...(lacksNamespace ? ['--create-namespace'] : []),
-  ]);
+  await release.change([...chart.upgrade, ...conflictFlags(release, content)]);
 }
 
 /** The revision is deployed. If the cluster differs from it, Helm applies its stored objects again, so hooks and random values stay as they are. */

@@ -23,6 +23,8 @@ export interface RequestedChange {
   readonly purpose?: Purpose;
   /** What denied it. Absent if it was allowed. */
   readonly deniedBy?: 'approvals' | 'rejection' | 'rules';
+  /** Why the server has not released a change that had its approvals, with the next step. */
+  readonly refusal?: string;
   /** The id of the decision. */
   readonly decision: string;
   /** The approvals that the check has counted. */

@@ -88,7 +88,7 @@ function afterDenial(change: RequestedChange, lacking: number, facts: RequestFac
   if (rejected !== undefined) return rejected;
   const newer = changes.find((one) => isNewer(one, change));
   if (change.deniedBy === 'rules')
-    return ['denied', `a rule denies it; fix the objects or get a waiver, and ${RENEW}`];
+    return ['denied', change.refusal ?? `a rule denies it; fix the objects or get a waiver, and ${RENEW}`];
   if (newer !== undefined)
     return ['superseded', `the newer change ${idOf(newer)} has superseded it; ${ASK_AGAIN}`];
   if (change.deniedBy === 'rejection')

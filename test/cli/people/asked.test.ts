@@ -100,6 +100,22 @@ it.each<[string, JsonObject, readonly Person[], LoginRule['groups'], string, str
     'dev@shop.example',
     'asserted',
   ],
+  [
+    'a listed address, which a member of a group may have given up',
+    withAddress('bob@shop.example'),
+    [byAddress],
+    SRE,
+    'bob',
+    'asserted',
+  ],
+  [
+    'a listed address with its account at the provider',
+    withAddress('bob@shop.example'),
+    [{ ...byAddress, ...at(LOGIN, '1') }],
+    SRE,
+    'bob',
+    'verified',
+  ],
   ['an approver has no account there', gitlabJob(), [at(GITHUB, '7')], undefined, `${GITLAB} 7`, 'asserted'],
   ['the token has no address', gitlabJob(), [byAddress], undefined, `${GITLAB} 7`, 'asserted'],
   [
@@ -163,6 +179,26 @@ it.each<[string, JsonObject, readonly Person[], LoginRule['groups'], string, str
   },
 );
 
+it.each<[string, JsonObject, Person, string, string]>([
+  ['an approver', gitlabJob(), at(GITLAB, '7'), 'bob', 'verified'],
+  ['none of the approvers', gitlabJob(), at(GITLAB, '8'), `${GITLAB} 7`, 'verified'],
+  ['perhaps an approver', gitlabJob(), byAddress, `${GITLAB} 7`, 'asserted'],
+  ['an unlisted bot', gitlabJob({}, 'project_1_bot_ab'), at(GITLAB, '8'), `${GITLAB} 7`, 'asserted'],
+])(
+  'the starter of a job whose subject is listed counts as an author: %s',
+  (_, token, bob, starter, trust) => {
+    const approvals = [{ role: 'approver', count: 1, from: ['approvers'] }];
+    const project = projectOf({
+      people: [bob, { name: 'pipeline', identities: [{ issuer: GITLAB, subject: 'job' }] }],
+      environments: [{ name: 'production', tier: 'production', approvals }],
+    });
+    expect(identifyRequester({ project, directory: '.' }, { tokens: [token], authors: [] })).toEqual({
+      requester: { id: 'pipeline', how: 'oidc', trust, starter },
+      authors: [starter],
+    });
+  },
+);
+
 /** Why an approval by the login with subject 7 and a new address is not counted, after this token has asked. */
 function afterNewAddress(token: JsonObject, issuer: string, people: readonly Person[] = []): unknown {
   const rules = [{ role: 'approver', count: 1, from: ['approvers'] }];
@@ -213,13 +249,16 @@ it('the person who signed a request with an SSH key is its requester', () => {
 });
 
 it.each([
-  [`${GITLAB} 7`, `identities: [{issuer: "${GITLAB}", subject: "7"}]`],
-  ['dev@shop.example', 'email: "dev@shop.example"'],
-])('the denial of the unproved account %s names the entry to add', (id, entry) => {
-  const requirement = { rules: [], people: [], requester: 'verified', projectDigest: '', given: [] } as const;
-  const origin = { requester: { id, how: 'oidc', trust: 'asserted' }, authors: [] } as const;
+  [{ id: `${GITLAB} 7` }, `under people with identities: [{issuer: "${GITLAB}", subject: "7"}];`],
+  [{ id: 'dev@shop.example' }, 'under people with email: "dev@shop.example";'],
+  [{ id: 'pipeline', starter: 'dev@shop.example' }, 'under people with email: "dev@shop.example";'],
+  [{ id: 'bob' }, 'bob=login:SUBJECT'],
+])('the denial of the unproved account %j names the entry to add', (who, entry) => {
+  const people = [byAddress];
+  const requirement = { rules: [], people, requester: 'verified', projectDigest: '', given: [] } as const;
+  const origin = { requester: { ...who, how: 'oidc', trust: 'asserted' }, authors: [] } as const;
   const context = { environment: 'production', setDigest: '', time: new Date(0), origin };
   expect(approvalFindings({ required: [], got: [], excluded: [] }, requirement, context)).toMatchObject([
-    { rule: 'approval.requester', remedy: expect.stringContaining(`under people with ${entry};`) },
+    { rule: 'approval.requester', remedy: expect.stringContaining(entry) },
   ]);
 });

@@ -2,11 +2,14 @@
 // People who are known by their address or by a group of the provider, and a Project that has no keys of the provider.
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { generateKeyPair, readSigner } from '../../../attest/sign/index.ts';
+import { decodeJwt } from 'jose';
+import { loginPrefix } from '../../../attest/requests/index.ts';
+import { generateKeyPair, readPublicKey, readSigner } from '../../../attest/sign/index.ts';
 import { verifyToken } from '../../../attest/tokens/index.ts';
 import { parseCommand } from '../../../cli/args.ts';
 import type { Io } from '../../../cli/io.ts';
 import { approve } from '../../../cli/people/approve.ts';
+import { serverLogin } from '../../../cli/server/credential.ts';
 import { loginToken } from '../../../cli/sign/login.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../../project/installation.ts';
@@ -14,7 +17,7 @@ import { issuersOf } from '../../../project/people/issuers.ts';
 import { vouchForLogin } from '../../../project/people/login.ts';
 import { provedFile } from '../../../project/people/standing.ts';
 import { findProject, type LoadedProject } from '../../../project/project.ts';
-import { countersign } from '../world.ts';
+import { countersign, worldOf } from '../world.ts';
 import { ISSUER, type LocalProvider, startProvider } from './provider.ts';
 import { checked, predicateOf, type Shop, shopOf } from './shop.ts';
 
@@ -43,7 +46,10 @@ webhookKeys: [server]
   };
   const project = here
     .read('countersign.yaml')
-    .replace(/\{name: (\w+), groups/g, '{name: $1, email: $1@shop.example, groups');
+    .replace(
+      /\{name: (\w+), groups/g,
+      `{name: $1, email: $1@shop.example, identities: [{issuer: '${ISSUER}', subject: $1}], groups`,
+    );
   here.put('countersign.yaml', project.replace('trust: {keys: [', `trust: {keys: [${JSON.stringify(key)},`));
 });
 afterAll(async () => {
@@ -170,6 +176,16 @@ it("only the server's own voucher for this very token counts", async () => {
     message: expect.stringContaining('has no key'),
   });
   expect(await vouch('{}')).toBe('{}');
+});
+
+it('a login for requests names the address that gets it, so a relay with the real key gains nothing', async () => {
+  provider.faults.claims = {};
+  const args = parseCommand(approve, ['--login', 'device']);
+  const io = worldOf({ now: () => NOW, homeDirectory: here.path('relayed'), wait: async () => undefined });
+  const key = server.publicKeyPem;
+  const token = await serverLogin({ found: found(), args, io }, { key, url: 'https://relay.example' });
+  const prefix = loginPrefix(readPublicKey(key).publicKeyDer, 'https://relay.example');
+  expect(String(decodeJwt(token)['nonce']).slice(0, prefix.length)).toBe(prefix);
 });
 
 it("a login for requests is kept for the user until it expires, and a statement's token is no such login", async () => {

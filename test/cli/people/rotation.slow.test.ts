@@ -40,7 +40,7 @@ beforeAll(async () => {
     `  - {name: work, issuer: '${ISSUER}', audience: ${CLIENT_ID}, kind: generic}
 login: {issuer: work, discovery: '${provider.discovery}', uses: [approval, break-glass], environments: ['*'], scopes: [groups], groups: {map: {sre: [approvers]}}}
 people:
-  - {name: alice, email: alice@shop.example, identities: [{issuer: '${GITLAB}', subject: '1'}]}
+  - {name: alice, email: alice@shop.example, identities: [{issuer: '${GITLAB}', subject: '1'}, {issuer: '${ISSUER}', subject: alice}]}
 `,
   );
   const project = read('server/countersign.yaml');

@@ -184,10 +184,23 @@ describe('--login', () => {
     expect(stated().login?.groups).toBeUndefined();
   });
 
+  it('pins the account at the provider of somebody who also has a key', async () => {
+    await run(login('bob.pub,bob=login:auth0|41,group:sre'));
+    const before = text();
+    expect(stated().people?.[0]).toMatchObject({
+      name: 'bob',
+      identities: [{ issuer, subject: 'auth0|41' }],
+    });
+    await run(login('bob.pub,bob=login:auth0|41,group:sre'));
+    expect(text()).toBe(before);
+  });
+
   it.each([
     ['alice+x@shop.example,bob@shop.example', /changes of alice could never get that many/],
     ['bob@shop.example,bob@other.example', /^bob already has another e-mail address/],
-    ['bob.pub,group:sre', /^bob has no e-mail address, and could count again/],
+    ['bob.pub,group:sre', /^bob has no account at the provider, and could count again/],
+    ['bob.pub,bob@shop.example,group:sre', /^bob has no account at the provider, and could count again/],
+    ['bob=login:1,carol=login:1', /^"carol=login:1" names somebody whom the Project lists as bob/],
   ])('refuses the approvers %s', async (approvers, message) => {
     expect(refusal(await run(login(approvers)))).toEqual([2, expect.stringMatching(message)]);
   });

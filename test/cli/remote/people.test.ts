@@ -37,7 +37,7 @@ async function shopWithPeople(): Promise<Shop> {
     ', approvals: [{role: security, count: 1, from: [security]}], breakGlass: {from: [security]}',
     `statements: {directory: signed}
 people:
-  - {name: alice, groups: [security], keys: [alice], identities: [{issuer: "${ISSUER}", subject: "project_path:shop/web"}]}
+  - {name: alice, groups: [security], keys: [alice], identities: [{issuer: "${ISSUER}", subject: "project_path:shop/web"}, {issuer: "${ISSUER}", subject: "1"}]}
   - {name: bob, groups: [security], keys: [bob]}
 trust: {keys: ${JSON.stringify(trusted)}}
 `,

@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { generateKeyPair } from '../../../attest/sign/key.ts';
+import { messageOf } from '../../../base/error.ts';
 import { parseCommand } from '../../../cli/args.ts';
 import { requestChange } from '../../../cli/server/changes.ts';
 import { openConnection } from '../../../cli/server/connection.ts';
@@ -300,6 +301,7 @@ describe('without --server, --state or --trust', () => {
 });
 
 describe('a credential', () => {
+  const SERVER = { key: generateKeyPair().publicKeyPem, url: 'https://cs.example/' };
   const [read, write] = [
     { path: '/v1/changes', resultName: '' },
     { path: '/v1/changes', resultName: '', body: Buffer.from('{}') },
@@ -310,12 +312,39 @@ describe('a credential', () => {
     let nowMs = Date.now();
     const sign = await chooseCredential(
       { ...context, io: { ...context.io, now: () => new Date(nowMs) } },
-      Buffer.from('key'),
+      SERVER,
     );
     const headers = [await sign(read), await sign(read), await sign(write), await sign(write)];
     nowMs += 8 * 60_000;
     headers.push(await sign(read));
     expect(headers.map((one) => headers.indexOf(one))).toEqual([0, 0, 2, 3, 4]);
+  });
+
+  it.each([
+    [AUDIENCE, { service: 'countersign/countersign' }, true],
+    [AUDIENCE, { url: 'https://127.0.0.1:8443' }, true],
+    [`${AUDIENCE}@https://cs.example`, { url: 'https://cs.example/' }, true],
+    [`${AUDIENCE}@tools/countersign`, { service: 'tools/countersign' }, true],
+    [AUDIENCE, { url: 'https://other.example', service: 'countersign/countersign' }, false],
+    [AUDIENCE, { service: 'other/countersign' }, false],
+    [`${AUDIENCE}@https://cs.example`, { url: 'https://other.example' }, false],
+  ])('of a job goes only to an address that the job has chosen: %s to %j', async (aud, address, isSent) => {
+    const token = (await shop.token({ aud })).ID_TOKEN;
+    const context = contextOf('nobody', { COUNTERSIGN_ID_TOKEN: token, OWN: token });
+    for (const args of [context.args, parseCommand(status, ['--id-token', 'OWN'])]) {
+      const bearer = await chooseCredential({ ...context, args }, { key: SERVER.key, ...address });
+      expect(await bearer(read).catch(messageOf)).toEqual(
+        isSent ? `Bearer ${token}` : expect.stringContaining('so nothing was sent'),
+      );
+    }
+  });
+
+  it('of a job asks for the change even if a key is named, so that its starter is known', async () => {
+    const args = parseCommand(status, ['--key', shop.path('alice/.ssh/id_ed25519')]);
+    const context = contextOf('alice', { COUNTERSIGN_ID_TOKEN: (await shop.token()).ID_TOKEN });
+    const credential = await chooseCredential({ ...context, args }, { ...SERVER, url: 'https://127.0.0.1' });
+    const headers = await Promise.all([read, write, { ...write, path: '/v1/check?set=2' }].map(credential));
+    expect(headers.map((one) => one.split(' ')[0])).toEqual(['SSHSIG', 'Bearer', 'Bearer']);
   });
 
   it('is not requested from GitHub Actions for the audience of another service', async () => {
@@ -327,12 +356,12 @@ describe('a credential', () => {
       { name: 'github', issuer: ISSUER, audience: 'sts.cloud.example', kind: 'github', jwks: { file: '' } },
     ] as const;
     const context = { found: { ...found, project: { ...found.project, issuers } }, args, io };
-    await expect(chooseCredential(context, Buffer.from('key'))).rejects.toThrow(
+    await expect(chooseCredential(context, SERVER)).rejects.toThrow(
       'the audience "sts.cloud.example" in the Project may be that of another service',
     );
   });
 
-  it('comes from GitHub Actions for the audience of the Project, and is renewed before it expires', async () => {
+  it('comes from GitHub Actions for the address of the server, and is renewed before it expires', async () => {
     let nowMs = Date.now();
     const asked: unknown[] = [];
     const github = createServer(({ url }, response) => {
@@ -357,13 +386,13 @@ describe('a credential', () => {
       args,
       io: { ...io, now: () => new Date(nowMs) },
     };
-    const bearer = await chooseCredential(context, Buffer.from('key'));
+    const bearer = await chooseCredential(context, SERVER);
     const headers = [await bearer(read), await bearer(write)];
     nowMs += 200_000;
     headers.push(await bearer(read).finally(() => github.close()));
     expect([headers.map((one) => headers.indexOf(one)), asked]).toEqual([
       [0, 0, 2],
-      ['/token?audience=our-countersign', '/token?audience=our-countersign'],
+      Array(2).fill(`/token?audience=${encodeURIComponent('our-countersign@https://cs.example')}`),
     ]);
   });
 });

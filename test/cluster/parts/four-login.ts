@@ -62,7 +62,7 @@ async function play(scene: Scene, identity: TlsIdentity): Promise<void> {
     await setUp(scene, {
       protect: withFlags(
         line.replace(/https:\S+/, provider.issuer),
-        '--deployers gitlab:shop/web,alice@shop.example',
+        '--deployers gitlab:shop/web,alice@shop.example,alice=login:alice',
       ),
       install: withFlags(README.install, `--ui-url ${ingress.url} --set ui.behindProxy=true`),
     });

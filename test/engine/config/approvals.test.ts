@@ -98,6 +98,11 @@ environments: [{name: production, tier: production, deployers: [approvers], appr
       '{name: bob, email: b@shop.example}, {name: rob, email: B+2@shop.example}',
       'email',
     ],
+    [
+      'an address alone for somebody who is also known without the login',
+      "{name: bob, email: b@shop.example, identities: [{issuer: 'https://gitlab.com', subject: '7'}]}",
+      'email',
+    ],
     ['an address outside ASCII', '{name: bob, email: b\u043Eb@shop.example}', 'email'],
     ['a person with the name of a group', '{name: approvers, email: b@shop.example}', 'email'],
   ])('are refused with %s', (_, people, names) => {

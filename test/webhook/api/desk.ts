@@ -95,7 +95,9 @@ export async function openDesk(url?: string) {
       })),
     },
   };
-  const start = (own = state) => openServerAt({ project: file, state: own });
+  let aheadMs = 0;
+  const clock = (): Date => new Date(Date.now() + aheadMs);
+  const start = (own = state) => openServerAt({ project: file, state: own, now: clock });
   // The first start creates the keys that `server` names.
   writeFileSync(file, JSON.stringify(stated));
   await (await start()).close();
@@ -117,9 +119,9 @@ export async function openDesk(url?: string) {
   }
 
   /** The server as a job of this person sees it. */
-  function as(name: Name, { replica = 0, claims = {} } = {}): Server {
+  function as(name: Name, { replica = 0, claims = {}, aud = AUDIENCE } = {}): Server {
     const call: Server['call'] = async (request) => {
-      const now = Math.floor(Date.now() / 1000);
+      const now = Math.floor(clock().getTime() / 1000);
       const job = {
         ...GITLAB_JOB,
         user_id: String(PEOPLE.indexOf(name) + 1),
@@ -131,7 +133,7 @@ export async function openDesk(url?: string) {
         ...job,
         iss: ISSUER,
         sub: 'job',
-        aud: AUDIENCE,
+        aud,
         iat: now - 5,
         exp: now + 300,
         jti: crypto.randomUUID(),
@@ -170,7 +172,7 @@ export async function openDesk(url?: string) {
 
   /** Signs an approval, or with a reason a rejection, and sends it. */
   async function decide(name: Name, change: ChangeSummary, { replica = 0, reason = '' } = {}) {
-    const [server, now] = [as(name, { replica }), new Date()];
+    const [server, now] = [as(name, { replica }), clock()];
     const content = await readContent(server, change);
     const { set, predicate } = verifiedContent(content, { trust, environment: 'production', now });
     const project = findProject(file, reader)?.project;
@@ -192,6 +194,9 @@ export async function openDesk(url?: string) {
 
   return {
     ...{ state, as, send, bodyOf, decide },
+    passDays(days: number): void {
+      aheadMs += days * 86_400_000;
+    },
     ask: (server: Server, ...parts: Parameters<typeof bodyOf>) =>
       requestChange(server, 'production', bodyOf(...parts)),
     /** Whether a replica admits the creation of an object. */

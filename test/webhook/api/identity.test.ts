@@ -28,7 +28,7 @@ const project = projectOf({
   people: [alice],
   issuers: [{ ...issuer, jwks: { file: 'jwks.json' } }],
   login: { issuer: 'login', uses: ['approval'], environments: ['*'] },
-  server: { key: '', log: {} },
+  server: { key: '', log: {}, url: 'https://cs.example' },
   environments: [
     { name: 'production', tier: 'production', namespaces: ['shop'], deployers: ['alice'] },
     { name: 'other', tier: 'production', namespaces: ['other'], callers: 'any' },
@@ -142,8 +142,10 @@ it('accepts the token of a login only if its nonce names this server', async () 
     });
     return outcome({ ...READ, headers: { authorization: `Bearer ${token}` } });
   };
-  expect(await withNonce(`${loginPrefix(serverKey)}random`)).toBe('alice');
-  for (const nonce of [`${loginPrefix(Buffer.from('another key'))}random`, 'a'.repeat(43), undefined])
+  for (const address of ['', 'https://cs.example'])
+    expect(await withNonce(`${loginPrefix(serverKey, address)}random`)).toBe('alice');
+  const others = [loginPrefix(Buffer.from('another key')), loginPrefix(serverKey, 'https://relay.example')];
+  for (const nonce of [...others.map((prefix) => `${prefix}random`), 'a'.repeat(43), undefined])
     expect(await withNonce(nonce)).toBe(
       'the token comes from the login of a person, and was not issued for this server',
     );

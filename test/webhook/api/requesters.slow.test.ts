@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { bodyDigest, requestMessage, signatureHeader } from '../../../attest/requests/index.ts';
 import { generateKeyPair, readSigner } from '../../../attest/sign/key.ts';
-import { readChange, requestRollback, sendStatement } from '../../../cli/server/changes.ts';
+import { listChanges, readChange, requestRollback, sendStatement } from '../../../cli/server/changes.ts';
 import type { Server } from '../../../cli/server/server.ts';
 import { signEnvelope } from '../../../cli/sign/key.ts';
 import { outlineOf } from '../../../engine/approvals/outline.ts';
@@ -60,6 +60,28 @@ it('a change expires when the SSH key that asked for it is removed', async () =>
   expect(await desk.decide('bob', change)).toMatchObject({ state: 'waiting' });
   await desk.restart((project) => project.replace(key, ''));
   expect(await desk.decide('carol', change)).toMatchObject({ state: 'expired' });
+});
+
+it('nobody who has started a job with a listed subject can approve its objects', async () => {
+  const pipeline = `${JSON.stringify({ name: 'pipeline', identities: [{ issuer: ISSUER, subject: 'job' }] })},`;
+  await desk.restart((project) => project.replace('"people":[', `$&${pipeline}`));
+  try {
+    const change = await desk.ask(desk.as('alice'), 'started', [configMap('started')]);
+    expect(change).toMatchObject({ state: 'waiting', requester: 'pipeline' });
+    await expect(desk.decide('alice', change)).rejects.toThrow('alice wrote the change');
+    await desk.ask(desk.as('bob'), 'started', [configMap('started')]);
+    for (const name of ['alice', 'bob'] as const)
+      await expect(desk.decide(name, change)).rejects.toThrow(`${name} wrote the change`);
+  } finally {
+    await desk.restart((project) => project.replace(pipeline, ''));
+  }
+});
+
+it("a token counts for the server's own address, and for no other", async () => {
+  const listFor = (aud: string) => listChanges(desk.as('alice', { aud }));
+  await listFor('countersign@https://countersign.example');
+  for (const aud of ['countersign@https://other.example', 'other@https://countersign.example'])
+    await expect(listFor(aud)).rejects.toThrow('the token is for');
 });
 
 it('a change is not checked again and again if only the check knows that an approver wrote it', async () => {

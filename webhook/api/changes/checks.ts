@@ -5,6 +5,7 @@ import { APPROVAL_RULE, isApprovalRule, signerOfRequester } from '../../../engin
 import { REJECTED_RULE } from '../../../engine/approvals/rejection.ts';
 import type { Signer } from '../../../engine/approvals/signers.ts';
 import type { Identity } from '../../../engine/config/deployers.ts';
+import { ADOPT_AGAIN, adoptionFault } from '../../../engine/delivery/request/owners.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
 import {
   bindingKey,
@@ -44,12 +45,15 @@ export async function ask(
   });
   const change = await replicas.alone(async () => {
     await store.catchUp();
-    const earlier = repeatedBy(result, factsOf(environment, context));
+    const facts = factsOf(environment, context);
+    const earlier = repeatedBy(result, facts);
     if (earlier !== undefined) {
       // The first request may have failed after it was stored, and before the other replicas were told.
       await replicas.announce();
       return earlier;
     }
+    const fault = adoptionFault(result.requested, facts);
+    if (fault !== undefined) throw changeRefused(fault, ADOPT_AGAIN);
     const { application, revision, sent, asked, purpose, needsSecrets } = result.requested;
     const { person, oidc, sshKey } = identity;
     const request = {
@@ -90,10 +94,30 @@ export async function release(change: RequestedChange, context: ChangesContext):
   );
   await context.replicas.alone(async () => {
     await context.store.catchUp();
-    if (isDue()) await record({ ...change, uncounted }, result, context);
+    if (!isDue()) return;
+    const fault = adoptionFault(result.requested, factsOf(environment, context));
+    if (fault === undefined) await record({ ...change, uncounted }, result, context);
+    else await withhold(change, `${fault}; ${ADOPT_AGAIN}`, context);
   });
   await context.replicas.catchUp();
 }
+
+/** Ends the wait of a change without a release. Its last record, a denial, stays the latest. */
+async function withhold(
+  change: RequestedChange,
+  refusal: string,
+  { store, replicas }: ChangesContext,
+): Promise<void> {
+  const content = await store.contentOf(change);
+  await store.put(
+    { ...change, check: nextCheck(store), deniedBy: 'rules', refusal },
+    { ...content, body: '' },
+  );
+  await replicas.announce();
+}
+
+const nextCheck = (store: ChangesContext['store']): number =>
+  store.changes().reduce((last, one) => Math.max(last, one.check), 0) + 1;
 
 /** Evaluates the stored request of a waiting change, and records nothing. */
 export async function evaluateAgain(
@@ -122,9 +146,11 @@ export function askedBefore(
 
 /** Each requester once. A new check of a set replaces the earlier one, so it hands on the people who had asked before. */
 function requestersOf(changes: readonly RequestedChange[]): readonly Signer[] {
-  const all = changes.flatMap(({ asked: { requester, askedBefore: earlier = [] } }) =>
-    requester === undefined ? earlier : [...earlier, signerOfRequester(requester)],
-  );
+  const all = changes.flatMap(({ asked: { requester, askedBefore: earlier = [] } }) => [
+    ...earlier,
+    ...(requester === undefined ? [] : [signerOfRequester(requester)]),
+    ...(requester?.starter === undefined ? [] : [{ person: requester.starter }]),
+  ]);
   return [...new Map(all.map((one) => [`${one.person}\n${one.account}`, one])).values()];
 }
 
@@ -214,7 +240,7 @@ async function record(
   const signed = await checks.record(result);
   // A replica that sees the release then waits until all have read the change bundle.
   if (decision.verdict === 'allow') await replicas.announce();
-  const check = store.changes().reduce((last, one) => Math.max(last, one.check), 0) + 1;
+  const check = nextCheck(store);
   const denial = deniedBy(decision);
   const change = {
     ...request,

@@ -78,7 +78,9 @@ export function factsOf(name: string, context: ChangesContext): RequestFacts {
       const identity = { oidc, ...(person && { person }) };
       // Under another name, the approval of the requester would count.
       const today = context.checks.requesterOf(name, identity);
-      const isSame = today !== undefined && today.id === requester?.id && today.trust === requester.trust;
+      const isSame =
+        today !== undefined &&
+        (['id', 'trust', 'starter'] as const).every((key) => today[key] === requester?.[key]);
       return isSame && mayDeploy(project, environment, identity);
     },
     binding: rules.binding,

@@ -4,10 +4,11 @@
 // - checks.ts checks and records a change, through `../check`. statements.ts stores what people sign, and rollbacks.
 // - store.ts keeps the requests, and replicas.ts makes all replicas read them. context.ts has the parts that they share.
 // - warming.ts does the slow parts of a release while the change still waits.
-// engine/delivery/request computes the state of a change.
+// engine/delivery/request computes the state of a change, and says which stored checks are spent.
 import { EventEmitter } from 'node:events';
 import { repeat, sharedRuns } from '../../../base/async.ts';
 import { failureOf } from '../../../base/error.ts';
+import { isSpent } from '../../../engine/delivery/request/spent.ts';
 import { statusOf } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary, SetContent } from '../../../engine/delivery/request/view.ts';
 import { askedBefore, release } from './checks.ts';
@@ -37,6 +38,7 @@ export interface ChangesService extends Requests {
 
 /** Statements also arrive in the Project's folder and in other record sources, and a release that has failed is tried again. */
 const SWEEP_MS = 2_000;
+const PRUNE_MS = 60_000;
 
 /** The states are computed in the thread that answers admissions. */
 const MOST_LISTED = 500;
@@ -76,6 +78,15 @@ export function openChanges(options: ChangesOptions): ChangesService {
           await release(change, context).catch(failed);
   });
   const warm = openWarming(context);
+  let prunedMs = Number.NEGATIVE_INFINITY;
+  const prune = async (): Promise<void> => {
+    if (performance.now() - prunedMs < PRUNE_MS) return;
+    const all = known();
+    if (all.length > 0) prunedMs = performance.now();
+    await store.prune((check) =>
+      all.some((facts) => facts.environment.name === check.environment && isSpent(check, facts)),
+    );
+  };
   let isRead = false;
   const stop = repeat(0, async () => {
     try {
@@ -83,6 +94,7 @@ export function openChanges(options: ChangesOptions): ChangesService {
       isRead = isNeeded();
       await sweep();
       await warm(known());
+      await prune();
     } catch (error) {
       failed(error);
     }

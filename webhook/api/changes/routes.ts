@@ -8,6 +8,7 @@ import type { Identity } from '../../../engine/config/deployers.ts';
 import { mayRead } from '../../../engine/config/readers.ts';
 import { LISTING_FILE, OBJECTS_FILE, RECORD_FILE } from '../../../engine/delivery/bundle/index.ts';
 import type { ApprovedSet } from '../../../engine/delivery/bundle/set.ts';
+import { ownersOf } from '../../../engine/delivery/request/owners.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
 import {
   idOf,
@@ -197,6 +198,11 @@ export function openRoutes(
     'GET /v1/changes/*/objects': async (request): Promise<SetContent> => {
       const { listing, objects, record } = await store.contentOf(await changeNamed(request));
       return { listing, objects, record };
+    },
+    'GET /v1/applications': async (request) => {
+      await catchUp();
+      const owned = Map.groupBy(ownersOf(named(request)), ([, name]) => name);
+      return { applications: [...owned].map(([name, all]) => ({ name, objects: all.map(([id]) => id) })) };
     },
     'GET /v1/applications/*': async (request): Promise<ApplicationView> => {
       await catchUp();

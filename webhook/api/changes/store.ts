@@ -3,7 +3,7 @@
 // who could edit a request could name another requester and then approve the change themselves.
 import { createPublicKey, hash, verify } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AttestError } from '../../../attest/error.ts';
 import { openPublished, type PublishedFiles } from '../../../attest/ledger/postgres/published.ts';
@@ -25,6 +25,8 @@ export interface RequestStore {
   put(change: RequestedChange, content: RequestContent): Promise<void>;
   /** Rejects with {AttestError} LEDGER_CORRUPT if the content was changed or removed */
   contentOf(change: RequestedChange): Promise<RequestContent>;
+  /** Deletes the checks that are spent. Each replica calls it, and so forgets them too. */
+  prune(isSpent: (check: RequestedChange) => boolean): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -43,10 +45,12 @@ export function openRequestStore(
   const files = url === undefined ? folderFiles(join(state, 'requests')) : openPublished(url);
   const key = createPublicKey(signer.publicKeyPem);
   const seen = new Set<string>();
+  const checks = new Map<string, StoredChange>();
   const latest = new Map<string, StoredChange>();
   let sorted: readonly StoredChange[] | undefined;
   const keyOf = ({ environment, set }: RequestedChange): string => `${set} ${environment}`;
-  const keep = (change: StoredChange): void => {
+  const keep = (name: string, change: StoredChange): void => {
+    checks.set(name, change);
     if (change.check > (latest.get(keyOf(change))?.check ?? 0)) latest.set(keyOf(change), change);
     sorted = undefined;
   };
@@ -55,7 +59,7 @@ export function openRequestStore(
     const [signature = '', json = ''] = Buffer.from(bytes).toString().split('\n');
     const signed = preAuthEncoding(TYPE, Buffer.from(json));
     const digest = signer.algorithm === 'ed25519' ? null : 'sha256';
-    if (verify(digest, signed, key, Buffer.from(signature, 'base64'))) keep(parseJson(json));
+    if (verify(digest, signed, key, Buffer.from(signature, 'base64'))) keep(name, parseJson(json));
     else ignored(name);
     seen.add(name);
   };
@@ -75,7 +79,7 @@ export function openRequestStore(
       await files.put(`content-${stored.content}`, large);
       await files.put(name, Buffer.from(`${signature.toString('base64')}\n${json}`));
       seen.add(name);
-      keep(stored);
+      keep(name, stored);
     },
     contentOf: async (change) => {
       const digest = 'content' in change ? change.content : latest.get(keyOf(change))?.content;
@@ -84,6 +88,18 @@ export function openRequestStore(
       throw new AttestError('LEDGER_CORRUPT', 'the stored objects of this change were changed or removed', {
         hint: 'find out who can write beside the ledger, and ask again with deploy --revision TEXT',
       });
+    },
+    prune: async (isSpent) => {
+      // The earliest check goes first, so that an interruption brings no earlier state of a change back.
+      const spent = [...checks].filter(([, one]) => isSpent(one)).sort(([, a], [, b]) => a.check - b.check);
+      for (const [name, one] of spent) {
+        if (latest.get(keyOf(one)) === one) latest.delete(keyOf(one));
+        sorted = undefined;
+        await files.delete(`content-${one.content}`);
+        await files.delete(name);
+        checks.delete(name);
+        seen.delete(name);
+      }
     },
     close: files.close,
   };
@@ -101,6 +117,7 @@ function folderFiles(folder: string): Files {
         mkdirSync(folder, { recursive: true, mode: 0o700 });
         writeWhole(join(folder, name), bytes);
       }),
+    delete: (name) => rm(join(folder, name), { force: true }),
     close: async () => undefined,
   };
 }

@@ -294,7 +294,9 @@ function requesterAndAuthorsOf(
   const authors = [...stated, ...others.map(({ person }) => person).filter((name) => name !== proved?.id)];
   const origin = { authors, ...(others.length > 0 && { askedBefore: others }) };
   const named = requester === undefined ? [] : [requester];
-  if (proved !== undefined) return { ...origin, requester: proved, authors: [...authors, ...named] };
+  const starter = proved?.starter === undefined ? [] : [proved.starter];
+  if (proved !== undefined)
+    return { ...origin, requester: proved, authors: [...authors, ...starter, ...named] };
   if (requester === undefined) return origin;
   return { ...origin, requester: { id: requester, how: 'flag', trust: 'asserted' } };
 }

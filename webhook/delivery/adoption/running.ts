@@ -2,16 +2,17 @@
 // Lists the objects that run in a namespace, or at cluster scope, as manifests. `countersign adopt` writes them out, so that people can
 // approve the current state when an environment becomes protected.
 
-import { type Fields, isRecord, listAt } from '../../../base/json/fields.ts';
+import { type Fields, isRecord, listAt, textAt } from '../../../base/json/fields.ts';
 import type { CustomKind } from '../../../engine/config/project.ts';
 import { kindNameOf } from '../../../engine/delivery/compare/free.ts';
+import { objectId } from '../../../engine/index.ts';
 import { parseExact } from '../../../engine/record/canonical.ts';
 import type { Cluster } from '../../../kube/access.ts';
 import { ClusterError } from '../../../kube/error.ts';
 import { pagesOf } from '../../../kube/pages.ts';
 import type { Resource } from '../../../kube/resources.ts';
 import { UsageError } from '../../../project/usage.ts';
-import { whyLeftOut } from './derived.ts';
+import { metadataName, whyLeftOut } from './derived.ts';
 import { discoverProtectedResources, kubectlName } from './kinds.ts';
 import { toAdoptedManifest } from './manifest.ts';
 
@@ -37,6 +38,8 @@ export interface AdoptionOptions {
   readonly without: readonly string[];
   /** The custom kinds that the Project lists. A cluster-scoped custom kind is adopted only if it is listed here. */
   readonly customKinds: readonly CustomKind[];
+  /** The objects that belong to an application, by their ids. They are left out. */
+  readonly owners?: ReadonlyMap<string, string>;
 }
 
 /**
@@ -45,7 +48,7 @@ export interface AdoptionOptions {
  */
 export async function openAdoption(
   cluster: Cluster,
-  { without, customKinds }: AdoptionOptions,
+  { without, customKinds, owners }: AdoptionOptions,
 ): Promise<Adoption> {
   const { resources: all, unanswered } = await discoverProtectedResources(cluster, customKinds);
   const isNamed = (one: Resource, name: string): boolean =>
@@ -66,12 +69,12 @@ export async function openAdoption(
   };
   return {
     unanswered,
-    inCluster: async () => toManifests(await list('')),
+    inCluster: async () => toManifests(await list(''), owners),
     inNamespace: async (namespace) => {
       const namespacePath = `/namespaces/${encodeURIComponent(namespace)}`;
       const bytes = await cluster.get(`/api/v1${namespacePath}`);
       const own = bytes && parseExact(bytes);
-      return isRecord(own) ? toManifests([own, ...(await list(namespacePath))]) : undefined;
+      return isRecord(own) ? toManifests([own, ...(await list(namespacePath))], owners) : undefined;
     },
   };
 }
@@ -96,11 +99,14 @@ async function objectsOf(
     .map((item) => ({ ...item, ...type }));
 }
 
-/** Leaves out the objects that Kubernetes or an operator creates, and removes from the others the fields that the cluster has added. */
-function toManifests(objects: readonly Fields[]): AdoptedObjects {
+/** Leaves out the objects of Kubernetes, operators and applications, and removes from the others the fields that the cluster has added. */
+function toManifests(objects: readonly Fields[], owners: AdoptionOptions['owners']): AdoptedObjects {
   const byKind = Map.groupBy(objects, kindNameOf);
   const neighbours = (kind: string): readonly Fields[] => byKind.get(kind) ?? [];
-  const reasons = objects.map((object) => whyLeftOut(object, neighbours));
+  const reasons = objects.map((object) => {
+    const owner = owners?.get(idOf(object));
+    return owner === undefined ? whyLeftOut(object, neighbours) : `deployed as ${JSON.stringify(owner)}`;
+  });
   return {
     manifests: objects
       .filter((_, index) => reasons[index] === undefined)
@@ -108,3 +114,11 @@ function toManifests(objects: readonly Fields[]): AdoptedObjects {
     leftOut: reasons.filter((why) => why !== undefined),
   };
 }
+
+const idOf = (object: Fields): string =>
+  objectId({
+    apiVersion: textAt(object, 'apiVersion') ?? '',
+    kind: textAt(object, 'kind') ?? '',
+    namespace: textAt(object, 'metadata', 'namespace') ?? '',
+    name: metadataName(object),
+  });
