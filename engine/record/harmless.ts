@@ -44,6 +44,7 @@ const IS_ABOUT = new RegExp(`(?:^| )(?:${ABOUT})$`);
 const IS_SETTING = new RegExp(
   `(?:^| )(?:${ABOUT}|hosts|address|addr|servers?|database|db|dbname|schema|region|zone|bucket|project|tenant|login|email|from|sender|protocol|scheme|driver|sslmode|ssl|tls|insecure|level|env|environment|tz|timezone|locale|proxy|org|organization|cluster|namespaces|(?:client|tenant|subscription|project|app|installation|account) id)$`,
 );
+const IS_PUBLIC = /(?:^| )(?:public key|pub|site key)$/;
 const IS_FILE =
   /\.(?:ya?ml|json|toml|ini|conf|cfg|cnf|config|properties|env|xml|tm?pl|sh|hcl|alloy)$|^config$/i;
 const PUBLIC_BLOCK = /-----BEGIN (CERTIFICATE|PUBLIC KEY)-----[A-Za-z\d+/=\s]*-----END \1-----/g;
@@ -74,7 +75,7 @@ function hasCredential(text: string): boolean {
   if (CREDENTIAL.test(text) || /[\0\uFFFD]/.test(text)) return true;
   if ((text.match(/[A-Za-z\d]{14,}|[\da-f]{8}(?:-[\da-f]{4}){3}/g) ?? []).some(isRandom)) return true;
   // A comment is prose, unless it has an assignment.
-  const settings = text.replaceAll(/^[ \t]*[#;][^:=\n]*$/gm, '');
+  const settings = text.replaceAll(/^[ \t]*[#;][^:=\n]*$|-----(?:BEGIN|END) [A-Z ]{1,40}-----/gm, '');
   // The value may also stand in a block, or in a field `value` below the name.
   const joined = settings
     .replaceAll(/["',]{0,2}\s{1,40}"?value"?:|:(?: [|>][-+]?\s+|\s+- (?![\w"]+:)| \[(?=[^\]]))/g, ': ')
@@ -89,6 +90,7 @@ function classOf(key: string, written: string): HarmlessValues[string] | undefin
   if (whole.length > MAX_LENGTH || whole === '') return undefined;
   const text = whole.replaceAll(VARIABLE, FILLED).replaceAll(PUBLIC_BLOCK, '').trim();
   if (REFERENCE.test(whole) || /^(?:Bearer |Basic )?\uFFFC(?:[:/]?\uFFFC)*$/.test(text)) return 'reference';
+  if (IS_PUBLIC.test(wordsOf(key)) && !CREDENTIAL.test(text)) return 'setting';
   if (text === '' || /^(?:true|false|\{\}|\[\])$/.test(text)) return 'setting';
   // An id is often random. Masks of stored inputs, such as `xxxx`, have no structure, so they never pass for a file.
   const words = wordsOf(key);

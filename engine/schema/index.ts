@@ -11,5 +11,6 @@
 // test/engine/schema compare the table with the program.
 // `openSchema` opens the check, whose rules are `SCHEMA_RULES`. `kindOf` finds a built-in kind in the table of `KUBERNETES_MINOR`.
 export { type CustomKinds, isDefinition, readCustomKinds } from './crd/definition.ts';
+export { preferredApiVersion, servedVersions } from './lifecycle.ts';
 export { type ObjectSchema, openSchema, SCHEMA_RULES } from './schema.ts';
 export { groupOf, KUBERNETES_MINOR, kindOf, OLDEST_MINOR } from './table.ts';

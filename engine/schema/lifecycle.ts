@@ -25,6 +25,12 @@ export function kindFaultOf(apiVersion: string, kind: string, minor: number): Ki
   return others.length === 0 ? undefined : unknownKind(apiVersion, kind, others);
 }
 
+/** The API versions in which Kubernetes 1.`minor` serves a built-in kind. */
+export const servedVersions = (group: string, kind: string, minor: number): readonly string[] =>
+  kindsOfGroup(group)
+    .filter((one) => one.kind === kind && kindFaultOf(one.apiVersion, kind, minor)?.result !== 'fail')
+    .map(({ apiVersion }) => apiVersion);
+
 /** Compares the cluster's minor version with those that introduced, deprecated and removed the kind. 0 means unknown or never. */
 function servedIn(name: string, life: KindLifecycle, minor: number): KindFault | undefined {
   const { introduced, deprecated, removed, replacement } = life;

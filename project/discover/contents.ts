@@ -129,7 +129,10 @@ const isReport = (apiVersion = '', kind = ''): boolean =>
 
 /** A kubeconfig has the version and kind of an object, but belongs to kubectl. */
 const isOfTool = (apiVersion = '', kind = '', hasContexts = false): boolean =>
-  OF_TOOLS.test(apiVersion) || (apiVersion === 'v1' && kind === 'Config' && hasContexts);
+  OF_TOOLS.test(apiVersion) ||
+  (apiVersion === 'v1' && kind === 'Config' && hasContexts) ||
+  // The machine configuration of Talos has no API group.
+  (apiVersion === 'v1alpha1' && kind.endsWith('Config'));
 
 /** Unusual notations show their fields only when they are parsed. */
 function isObjectWhenParsed(source: Source, text: string, reader: YamlReader): boolean {

@@ -189,6 +189,7 @@ describe('a value of a Secret', () => {
     ['url', 'git@git.example:shop/web.git'],
     ['DB_HOST', 'db.shop:5432'],
     ['username', 'shop'],
+    ['VAPID_PUBLIC_KEY', 'B9f2c41d7b83e05a6c1f4'],
     ['AZURE_CLIENT_ID', '3f2b8c1e-7a4d-4e9b-9c55-0d1e2f3a4b5c'],
     ['DATABASE_URL', 'postgres://shop:$(DB_PASSWORD)@db/shop'],
     ['ca.pem', '-----BEGIN CERTIFICATE-----\nMIIB9a8b7c\n-----END CERTIFICATE-----\n'],
@@ -227,6 +228,7 @@ describe('a value of a Secret', () => {
     ['a8Xk2', 'Zq71p', true],
     ['postgres://shop:a8Xk2@db', 'postgres://shop:Zq71p@db', true],
     ['salt: a8Xk2\npassword: kettle', 'salt: Zq71p\npassword: kettle', false],
+    ['-----BEGIN RSA PRIVATE KEY-----\na8Xk2', '-----BEGIN RSA PRIVATE KEY-----\nZq71p', true],
     ['kettle', 'kettle', false],
   ])('that renders as %j and as %j is generated: %s', (first, second, is) => {
     expect(generatedValues(secret('a', first), secret('a', second))).toEqual(is ? ['/data/a'] : []);

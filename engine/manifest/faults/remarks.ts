@@ -11,6 +11,8 @@ import type { TreeNode } from '../syntax.ts';
 const WORDS = '[yYnN]|[yY]es|YES|[nN]o|NO|[oO]n|ON|[oO]ff|OFF';
 const WORD = new RegExp(`^(?:${WORDS})$`);
 const OCTAL = /^[-+]?0[0-7_]*[0-7]$/;
+/** The modes of files in a volume are meant to be octal. */
+const FILE_MODE = /\/(?:defaultMode|items\/\d+\/mode)$/;
 /**
  * Matches every text that may need a remark. Other texts are not parsed with npm's yaml, which saves time. A word with another word before
  * or after it on its line is only a part of a value.
@@ -41,7 +43,7 @@ function remark(node: TreeNode, pointer: string, into: Remark[]): void {
         message: `${JSON.stringify(written)} is read as ${value}`,
         hint: `write ${value}, or quote it if it is text`,
       });
-    else if (OCTAL.test(written))
+    else if (OCTAL.test(written) && !FILE_MODE.test(pointer))
       into.push({
         pointer,
         message: 'a number that begins with 0 is read as an octal',

@@ -16,6 +16,10 @@ describe('a remark about a surprising YAML 1.1 value', () => {
     expect(remarksOn(`- [${word}]`)).toEqual([`/0/0 "${word}" is read as false`]);
   });
 
+  it('leaves the mode of a file in a volume alone', () => {
+    expect(remarksOn('a: {defaultMode: 0644, items: [{mode: 0400}]}')).toEqual([]);
+  });
+
   it.each([
     ['017', 15],
     ['0644', 420],
