@@ -30,3 +30,15 @@ export const templatePositionOf = ({
   sourceColumn,
 }: Location): FilePosition | undefined =>
   source === undefined ? undefined : { file: source, line: sourceLine ?? 1, column: sourceColumn ?? 1 };
+
+/** The scheme and host of a URL, or the host of an address for SSH. */
+const HOST = /^(?:[a-z][a-z0-9+.-]*:\/\/[^/]*|[^/\s:.]+\.[^/\s:]+:)/i;
+
+/** Whether a name is that of fetched content, and not the path of a file. */
+export const isRemoteName = (name: string): boolean => HOST.test(name);
+
+/** The name of fetched content without its version, tag, commit or digest. A tag may have a slash before its version. */
+export function withoutVersion(name: string): string {
+  const [host = ''] = HOST.exec(name) ?? [];
+  return host + name.slice(host.length).replaceAll(/[@:][^/]*|\/v?\d+\.\d+[^/]*/g, '');
+}

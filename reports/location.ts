@@ -3,7 +3,7 @@
 
 import { oneLine } from '../base/escape/log.ts';
 import type { Location } from '../engine/index.ts';
-import { positionToEdit, templatePositionOf } from '../engine/location.ts';
+import { isRemoteName, positionToEdit, templatePositionOf } from '../engine/location.ts';
 
 /**
  * The prefix of a message: `path:line:col: `. For a rendered object, `source` is its template, and `decidedBy` the Helm value or patch that
@@ -27,6 +27,9 @@ export function settingOf(location: Location): string | undefined {
   if (setBy !== undefined) return `set by ${oneLine(setBy)}`;
   const source = templatePositionOf(location);
   if (decidedBy === undefined || source === undefined) return undefined;
-  const changed = decidedBy.value === undefined ? 'changes' : `value ${decidedBy.value}, used in`;
+  // Without a value, the place is a patch, or the entry that brings a remote or a dependency.
+  const verb =
+    isRemoteName(source.file) || /(?:Chart|requirements)\.yaml$/.test(decidedBy.file) ? 'from' : 'changes';
+  const changed = decidedBy.value === undefined ? verb : `value ${decidedBy.value}, used in`;
   return oneLine(`${changed} ${source.file}:${source.line}`);
 }

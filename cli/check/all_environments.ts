@@ -4,7 +4,7 @@
 
 import { oneLine } from '../../base/escape/log.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
-import { type Decision, EngineError } from '../../engine/index.ts';
+import { type Decision, EngineError, type Source } from '../../engine/index.ts';
 import type { Covered } from '../../project/discover/covered_paths.ts';
 import { coveredBy } from '../../project/discover/scope.ts';
 import { byTier } from '../../project/discover/tiers.ts';
@@ -86,12 +86,15 @@ export async function checkAllEnvironments(
 /** The rules of an environment for the files that belong to none. `rest` says what the environments have covered. */
 type RestRules = Environment & { readonly rest: Covered };
 
-/** Checks what belongs to no environment. The rules are those of the strictest tier, so that a folder gains nothing by being left out. */
-async function checkRest(project: Project, done: readonly Outcome[], run: Run): Promise<readonly Outcome[]> {
+/**
+ * The environment for what belongs to none. Its rules are those of the strictest tier, so that a folder gains nothing by being left out.
+ * @param read the files and renderings of all environments
+ */
+export function restOf(project: Project, read: readonly Source[]): RestRules | undefined {
   const [strictest] = project.environments.toSorted(byTier);
-  if (strictest === undefined) return [];
+  if (strictest === undefined) return undefined;
   const { name, tier, packs, enforce, rules, failOn, against, kubernetes, apiVersions } = strictest;
-  const environment: RestRules = {
+  return {
     ...{
       name,
       tier,
@@ -102,11 +105,17 @@ async function checkRest(project: Project, done: readonly Outcome[], run: Run): 
     },
     ...{ ...(failOn && { failOn }), ...(against && { against }) },
     ...{ ...(kubernetes && { kubernetes }), ...(apiVersions && { apiVersions }) },
-    rest: coveredBy(
-      project.environments,
-      done.flatMap(({ report }) => report.sources ?? []),
-    ),
+    rest: coveredBy(project.environments, read),
   };
+}
+
+async function checkRest(project: Project, done: readonly Outcome[], run: Run): Promise<readonly Outcome[]> {
+  const environment = restOf(
+    project,
+    done.flatMap(({ report }) => report.sources ?? []),
+  );
+  if (environment === undefined) return [];
+  const { name } = environment;
   const heading = `other files (in the paths of no environment; with the rules of ${oneLine(JSON.stringify(name))}):\n`;
   const outcomes = await outcomeOf(environment, heading, run);
   return outcomes.map(({ decision: { environment: _lent, ...decision }, ...one }) => ({
@@ -176,8 +185,7 @@ function refuseSingle(args: Args, project: Project): void {
       '--record is for one environment',
       'record each by itself: --env NAME --record FILE',
     );
-  // With paths, each environment fixes its own files in turn. Their patches could overlap, so they cannot be printed as one.
-  if (args.has('fix') && (!usesPaths(args, project) || args.text('fix') === 'diff'))
+  if (args.has('fix') && !usesPaths(args, project))
     throw new UsageError(
       '--fix is for one environment, since each may have other rules',
       'fix for each by itself: --env NAME --fix',

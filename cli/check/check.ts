@@ -11,7 +11,6 @@ import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import { type Args, type Command, excluding, withTopic } from '../args.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
-import { openFetching } from '../fetch/fetching.ts';
 import { BUNDLE_FLAGS, REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FAIL_ON_FLAG, failOnOf } from '../flags/fail_on.ts';
 import { FILE_FLAG } from '../flags/file.ts';
@@ -25,6 +24,7 @@ import { SEARCH_FLAGS } from '../flags/search.ts';
 import { keyRequest, PASSWORD_FLAG } from '../flags/signing.ts';
 import { VERSION_FLAGS } from '../flags/version.ts';
 import { DELETE_FLAG } from '../inputs/deletes.ts';
+import { openFetching } from '../inputs/fetching.ts';
 import { SERVER_FLAGS, TOKEN_FLAG, tokensOf } from '../inputs/proved.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import { SCHEMA_FLAGS } from '../inputs/schema.ts';
@@ -37,6 +37,7 @@ import {
   type EnvironmentResult,
   reportsIn,
   selectsAllEnvironments,
+  usesPaths,
 } from './all_environments.ts';
 import type { ChangeBundleOutput } from './bundle.ts';
 import { CHANGE_FLAGS, noteVersion2, statedChange } from './change.ts';
@@ -107,7 +108,7 @@ export const check: Command = {
       excludes: ['record', 'server'],
       help: 'check again whenever a file changes, until you press Ctrl-C',
     },
-    'no-cache': { help: 'compile the policies again, and do not cache them' },
+    'no-cache': { help: 'compile policies and render again, and cache neither' },
     ...FAIL_ON_FLAG,
     record: {
       value: 'FILE',
@@ -178,18 +179,17 @@ async function checkAndReport(args: Args, io: Io, targets: readonly ReportTarget
   const key = isRecorded ? (await import('../sign/key.ts')).keyOnce(keyRequest(args), io) : undefined;
   const fetching = openFetching({ args, io, found, isSigned: isRecorded });
   const settings = { args, fetching, failOn, key, installation, reader, found, tokens, stated, bundle };
-  if (found !== undefined && selectsAllEnvironments(args, found.project))
-    return checkAllEnvironments(found.project, { args, io, targets }, async (environment, shared) => {
-      if (mode !== undefined)
-        await (await import('./fix/index.ts')).fixFirst(environment, settings, { mode, io: shared, targets });
-      return checkFor(environment, settings, shared);
-    });
+  const fix = async (scope: Environment | undefined | 'every') =>
+    mode && (await import('./fix/index.ts')).fixFirst(scope, settings, { mode, io, targets });
+  if (found !== undefined && selectsAllEnvironments(args, found.project)) {
+    const run = { args, io, targets, ...(usesPaths(args, found.project) && (await fix('every'))) };
+    return checkAllEnvironments(found.project, run, (environment, shared) =>
+      checkFor(environment, settings, shared),
+    );
+  }
   const environment = environmentOf(args, found?.project);
   if (isRecorded && environment === undefined) throw withoutEnvironment();
-  const fixed =
-    mode === undefined
-      ? undefined
-      : await (await import('./fix/index.ts')).fixFirst(environment, settings, { mode, io, targets });
+  const fixed = await fix(environment);
   const checked = await checkFor(environment, settings, fixed?.io ?? io, fixed?.targets ?? targets);
   fixed?.conclude(checked.decision);
   if (checked.exit === 1 && checked.decision.verdict === 'allow')

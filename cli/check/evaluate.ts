@@ -69,6 +69,10 @@ export interface CheckSettings {
   readonly found: LoadedProject | undefined;
   /** The remotes, if several evaluations share them. */
   readonly fetching?: Fetching;
+  /** A renderer that the caller closes, because it traces further fields afterwards. It must have the `find` of `fetching`. */
+  readonly renderer?: Renderer;
+  /** Set if nobody reads the places of the findings. */
+  readonly isUntraced?: true;
   /** The verified claims of the CI job's OIDC id tokens. */
   readonly tokens: Pick<Change, 'oidc'>;
   /** An audit evaluates these objects of a cluster, instead of files from the command line. */
@@ -111,14 +115,13 @@ export async function evaluateCheck(
 ): Promise<EvaluatedCheck> {
   const { installation, reader, args, found } = settings;
   const fetching = settings.fetching ?? openFetching({ args, io, found, isSigned: isSigned(settings) });
-  const renderer = rendererFor(
-    { installation, reader, find: fetching.find, mayCache: mayCache(settings) },
-    io,
-  );
+  const renderer =
+    settings.renderer ??
+    rendererFor({ installation, reader, find: fetching.find, mayCache: mayCache(settings) }, io);
   try {
     return await evaluateWith({ renderer, fetching }, environment, settings, io);
   } finally {
-    await renderer.close();
+    if (settings.renderer === undefined) await renderer.close();
   }
 }
 
@@ -172,7 +175,8 @@ async function evaluateWith(
   const { inputs, all, documents } = objects;
   const { sources } = inputs;
   // `withPlaces` traces each finding in a rendered object to the line of its template.
-  const traced = await withPlaces(withParts(evaluation.decision, objects), { sources, documents: all });
+  const whole = withParts(evaluation.decision, objects);
+  const traced = settings.isUntraced ? whole : await withPlaces(whole, { sources, documents: all });
   const real = how.isSigned
     ? traced
     : withoutRenderedValues(traced, { sources, documents: all }, inputs.unchecked ?? []);

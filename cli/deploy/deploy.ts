@@ -11,16 +11,16 @@ import { join } from 'node:path';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { readContext } from '../../kube/kubeconfig.ts';
 import { removeChange } from '../../project/changes/write.ts';
-import { lazyRenderer } from '../../project/discover/renderer.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject } from '../../project/project.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, exitOf, UsageError } from '../exit.ts';
-import { openFetching } from '../fetch/fetching.ts';
 import { failOnOf } from '../flags/fail_on.ts';
 import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import { layoutOf } from '../flags/layout.ts';
+import { openFetching } from '../inputs/fetching.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
+import { rendererFor } from '../inputs/renderer.ts';
 import type { Io } from '../io.ts';
 import { reportingErrors } from '../output/error_report.ts';
 import { parseTargets, type ReportTarget, reserveReportSpace } from '../output/report.ts';
@@ -184,12 +184,7 @@ async function withPlan(deployment: Deployment, targets: readonly ReportTarget[]
   if (args.has('rollback')) return carryOut(await planRollback(deployment), targets, deployment);
   if (args.has('remove')) return carryOut(await planRemoval(deployment), targets, deployment);
   const fetching = openFetching({ args, io, found: deployment.found, isSigned: true });
-  const renderer = lazyRenderer({
-    toolchain: installation.toolchain,
-    yaml: reader,
-    find: fetching.find,
-    now: io.now(),
-  });
+  const renderer = rendererFor({ installation, reader, find: fetching.find }, io);
   try {
     return await carryOut(await planChange(deployment, renderer, fetching), targets, deployment);
   } finally {

@@ -5,13 +5,13 @@ import { APPLICATION } from '../../engine/evaluate/metadata.ts';
 import { type Args, excluding, type Flags, needing, withTopic } from '../args.ts';
 import { statedHeading } from '../check/change.ts';
 import { UsageError } from '../exit.ts';
-import { namedChart } from '../fetch/named.ts';
 import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FAIL_ON_FLAG } from '../flags/fail_on.ts';
 import { FILE_FLAG } from '../flags/file.ts';
 import { LAYOUT_FLAGS } from '../flags/layout.ts';
 import { SEARCH_FLAGS } from '../flags/search.ts';
 import { DELETE_FLAG } from '../inputs/deletes.ts';
+import { namedChart } from '../inputs/named_chart.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import { SERVER_FLAGS } from '../server/flags.ts';
 

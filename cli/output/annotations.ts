@@ -3,11 +3,13 @@
 // changed lines.
 
 import { oneLine } from '../../base/escape/log.ts';
-import { type FilePosition, positionToEdit } from '../../engine/location.ts';
+import { type FilePosition, isRemoteName, positionToEdit } from '../../engine/location.ts';
 import type { CheckReport } from '../../reports/html/report/check_report.ts';
 import { countedText, exemptionsIn } from '../../reports/html/report/exemptions.ts';
 import { byRule, bySpot, type Group, worstFirst } from '../../reports/html/report/groups.ts';
 import { isBlocking, plural, summaryOf, VERDICTS } from '../../reports/html/report/words.ts';
+import { settingOf } from '../../reports/location.ts';
+import { isInFile } from './repository.ts';
 import { nextLine } from './text/layout.ts';
 
 export interface Annotation {
@@ -79,14 +81,20 @@ function annotationOf(findings: Group, level: Annotation['level'], { titles }: C
   const [worst, ...others] = findings;
   const title = titles.get(worst.rule)?.title ?? worst.rule;
   const place = worst.location && positionToEdit(worst.location);
-  const text = byRule(findings).flatMap(linesOf).join('\n');
+  const text = [...byRule(findings).flatMap(linesOf), ...new Set(findings.flatMap(foreignLinesOf))].join(
+    '\n',
+  );
   return {
     level,
     title: others.length === 0 ? title : `${title}, and ${others.length} more`,
     text: text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text,
-    ...(place === undefined || place.file === '-' ? {} : { place }),
+    ...(isInFile(place) && { place }),
   };
 }
+
+/** The annotated line may be only that of a release, so the text names the value and the template of a remote. */
+const foreignLinesOf = ({ location }: Group[number]): readonly string[] =>
+  location !== undefined && isRemoteName(location.source ?? '') ? [settingOf(location) ?? []].flat() : [];
 
 /** The findings of one rule, and its fix once. */
 const linesOf = (findings: Group): readonly string[] => [

@@ -2,7 +2,7 @@
 // Names files as GitLab, GitHub and Azure DevOps know them: from the top of the repository, wherever the job runs.
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import type { Finding, Location } from '../../engine/index.ts';
-import { type FilePosition, positionToEdit } from '../../engine/location.ts';
+import { type FilePosition, isRemoteName, positionToEdit } from '../../engine/location.ts';
 import { isBelow, realPath, workTreeOf } from '../../engine/render/root.ts';
 import { PROJECT_FILE } from '../../project/project.ts';
 import type { CheckReport } from '../../reports/html/report/check_report.ts';
@@ -14,8 +14,12 @@ const CHECKOUTS = ['CI_PROJECT_DIR', 'GITHUB_WORKSPACE', 'BUILD_SOURCESDIRECTORY
 /** The place of a finding for a service that requires a file. A finding without one, such as a missing approval, is at the Project. */
 export function placeInRepository({ location }: Finding, project = PROJECT_FILE): FilePosition {
   const place = location && positionToEdit(location);
-  return place === undefined || place.file === '-' ? { file: project, line: 1, column: 1 } : place;
+  return isInFile(place) ? place : { file: project, line: 1, column: 1 };
 }
+
+/** Standard input is no file, and neither is a remote chart that the command line names. */
+export const isInFile = (place: FilePosition | undefined): place is FilePosition =>
+  place !== undefined && place.file !== '-' && !isRemoteName(place.file);
 
 /** The same report with paths from the top of the work tree. A file outside of every work tree keeps its path. */
 export function fromTop<Report extends Pick<CheckReport, 'decision' | 'project'>>(
@@ -58,7 +62,7 @@ function pathsFromTop(env: Io['env']): (file: string) => string {
   };
   const known = new Map([['-', '-']]);
   return (file) => {
-    const path = known.get(file) ?? find(file);
+    const path = known.get(file) ?? (isRemoteName(file) ? file : find(file));
     known.set(file, path);
     return path;
   };

@@ -15,9 +15,9 @@ import { readWhole } from '../../project/discover/reading.ts';
 import { findInstallation } from '../../project/installation.ts';
 import type { Args, Command, Flags } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
-import { openFetching } from '../fetch/fetching.ts';
 import { isExcludedBy } from '../flags/search.ts';
 import { requiredFlag } from '../flags/values.ts';
+import { openFetching } from '../inputs/fetching.ts';
 import type { Io } from '../io.ts';
 import { gatherStatements, type SigningContext, signingContext } from './context.ts';
 import {

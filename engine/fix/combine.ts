@@ -15,6 +15,8 @@ export interface FixProposal {
   /** The position of the YAML document in its file, and the pointer of the object in that document, such as an item of a List. */
   readonly index: number;
   readonly pointer: string;
+  /** The pointer of a text that holds YAML, if the paths of the fix begin inside that text. */
+  readonly inText?: string;
   readonly fix: readonly FixOperation[];
 }
 
@@ -54,6 +56,18 @@ export function applyFix(fixed: FixedValue, { rule, pointer, fix }: FixProposal)
   if (undone !== undefined)
     throw new FixRefusal(`it contradicts the fix of ${undone.rule}, which was applied first`);
   return { value, changes: new Map(fixed.changes).set(pointer, [...earlier, ...changes]) };
+}
+
+/** A value with all fixes that fit. */
+export function withFixes(value: JsonValue, proposals: readonly FixProposal[]): JsonValue {
+  let fixed: FixedValue = { value, changes: new Map() };
+  for (const proposal of proposals)
+    try {
+      fixed = applyFix(fixed, proposal);
+    } catch (error) {
+      if (!(error instanceof FixRefusal)) throw error;
+    }
+  return fixed.value;
 }
 
 /** Whether another fix has already appended the same item. Two rules may want the same item in a list. */

@@ -96,6 +96,7 @@ function fieldEdits(
   if (isDeepStrictEqual(before, after)) return [];
   if (value !== undefined && isSameKind(value, difference)) return editsOf(value, before, after, source);
   if (isFlow) return replaceInFlow(value, after, source);
+  if (value !== undefined && isBlockText(value, after, source)) return [replacedBlock(value, after, source)];
   const colon = source.text.indexOf(':', field.keyEnd) + 1;
   const end = Math.max(value?.end ?? colon, colon);
   if (!isFilled(after)) return [replacedScalar({ start: colon, end, value }, after, source)];
@@ -123,6 +124,23 @@ function replacedScalar(
   const text = quotedAs(value?.quote ?? '', after, source);
   const isInPlace = value !== undefined && value.kind === 'scalar' && value.end > value.start;
   return isInPlace ? { start: value.start, end, text } : { start, end, text: ` ${text}` };
+}
+
+/** Whether a text of several lines replaces one that is written below a `|`. */
+const isBlockText = ({ kind, start }: LayoutNode, after: JsonValue, { text }: StyledText): after is string =>
+  kind === 'scalar' && text[start] === '|' && typeof after === 'string' && after.includes('\n');
+
+/** Replaces the lines below a `|`, with the same indentation. */
+function replacedBlock(node: LayoutNode, after: string, { text, eol }: StyledText): TextEdit {
+  const start = lineEnd(text, node.start);
+  const before = text.slice(start, node.end).replace(/(?:\r?\n *)+$/, '');
+  const indent = /\n( *)\S/.exec(before)?.[1] ?? '';
+  const lines = after.replace(/\n+$/, '').split('\n');
+  return {
+    start,
+    end: start + before.length,
+    text: lines.map((line) => eol + indented(line, indent)).join(''),
+  };
 }
 
 function quotedAs(quote: '"' | "'" | '', value: JsonValue, source: StyledText): string {
@@ -197,6 +215,7 @@ function itemEdits(
   const { before, after } = difference;
   if (isSameKind(written, difference)) return editsOf(written, before, after, source);
   if (isFlow) return replaceInFlow(written, after, source);
+  if (isBlockText(written, after, source)) return [replacedBlock(written, after, source)];
   const indent = indentOf(source.text, written.start);
   const text = isFilled(after)
     ? blockLines(after, source)

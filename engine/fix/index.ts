@@ -5,9 +5,12 @@
 // - `combine` joins the fixes of several findings, and refuses a fix that contradicts an earlier one (`refusal`).
 // - `layout` finds the offsets of a document's values, and `aliases` refuses changes to values that a YAML alias shares.
 // - `edits`, `flow` and `style` turn the difference of two values into edits of the text.
-// - `source` does all of this for one file, and reads the new text again to verify it.
+// - `source` does all of this for one file, and reads the new text again to verify it. `file` adds YAML inside a text, and empty files.
+// - `slot` moves the fix of a rendered object to the resource, patch or values that it comes from.
 
-export type { FixProposal } from './combine.ts';
+export { type FixProposal, withFixes } from './combine.ts';
+export { fixFile, textOf } from './file.ts';
 export type { FixOperation } from './operation.ts';
+export { proposalAt } from './slot.ts';
 export { fixSource, type TextPart } from './source.ts';
 export { valueAt } from './values.ts';

@@ -79,6 +79,8 @@ export interface Slot {
 
 export interface TracedLocation extends Location {
   readonly slot?: Slot;
+  /** Set if `decidedBy` only refers to the text that has the value, as to a ConfigMap: that text, and the position in it. */
+  readonly inText?: { readonly text: Slot; readonly line: number; readonly column: number };
 }
 
 /** Adds to a location the places in files of the repository that decide the value. It returns the same location if none is known. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the JSON pointer of a finding into a file, line and column of the manifest.
 import { at, listAt } from '../../base/json/fields.ts';
-import { unescapeStep } from '../../base/json/pointer.ts';
+import { pointerOf, unescapeStep } from '../../base/json/pointer.ts';
 import { countLeading } from '../../base/numbers.ts';
 import type { Location } from '../error.ts';
 import { contentAt, placeOfObject } from './beginning.ts';
@@ -61,6 +61,32 @@ export function positionsAlong(
     at: region.place(offset),
     value: region.place(value?.target()?.offset ?? offset),
   }));
+}
+
+/**
+ * The opposite of `locate`: the outermost value that begins at a position, or else the last one that begins before it. The pointer begins at
+ * the YAML document, and `line` is that of the value.
+ */
+export function pointerAt(
+  { bytes }: Source,
+  { range }: Pick<Document, 'range'>,
+  position: TextPosition,
+): { readonly pointer: string; readonly line: number } {
+  const region = regionOf(bytes, range ?? [0, bytes.length]);
+  const wanted = region.offset(position);
+  const keys: string[] = [];
+  let [node, offset] = [region.tree(), -1];
+  while (node !== undefined && offset < wanted) {
+    const children: readonly (Child & { readonly key: string })[] =
+      node.kind === 'map'
+        ? node.entries()
+        : node.items().map((value, index) => ({ key: String(index), offset: value.offset, value }));
+    const child = node.kind === 'alias' ? undefined : children.findLast((one) => one.offset <= wanted);
+    if (child === undefined) break;
+    keys.push(child.key);
+    [node, offset] = [child.value, child.offset];
+  }
+  return { pointer: pointerOf(keys), line: region.place(Math.max(offset, 0)).line };
 }
 
 /** Adds the template or resource file that produced a line of a rendered stream. */

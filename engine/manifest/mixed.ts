@@ -74,7 +74,7 @@ function readOnce(chunk: Uint8Array, reader: YamlReader): readonly MixedSection[
 const readOrdinary = (chunk: Uint8Array): readonly MixedSection[] | undefined =>
   readFast(chunk)?.map((section) => ({ ...section, isOrdinary: true }));
 
-function readAlone(chunk: Uint8Array, reader: YamlReader): readonly YamlSection[] | undefined {
+function readAlone(chunk: Uint8Array, reader: YamlReader): readonly MixedSection[] | undefined {
   if (!BEGINS_AS_YAML.test(String.fromCharCode(chunk[0] ?? 0))) return undefined;
   try {
     return reader.read(chunk);

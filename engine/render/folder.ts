@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';
 import { describeErrno, errorField } from '../../base/error.ts';
+import { draftOf } from '../../base/files/drafts.ts';
 import { MIB } from '../../base/units.ts';
 import { type ArchiveFile, readArchive } from '../archive/index.ts';
 import { EngineError } from '../error.ts';
@@ -142,6 +143,8 @@ function readWhole(path: string, real: string, maxBytes: number): Uint8Array {
       throw unreadable(path, 'it is not a regular file', {
         hint: 'pass a regular file: pipes, sockets and devices are not read',
       });
+    const draft = draftOf(real);
+    if (draft !== undefined) return draft;
     const bytes = readUpTo(descriptor, path, maxBytes);
     const after = fstatSync(descriptor, { bigint: true });
     // The files inside the single executable report their size as a number.

@@ -4,7 +4,7 @@
 
 import { parseJson } from '../../base/json/parse.ts';
 import { EngineError, type Location } from '../error.ts';
-import type { Source } from '../manifest/index.ts';
+import type { Slot, Source } from '../manifest/index.ts';
 
 /** One file that is sent to the program; `given` marks a file from `--set-file`. */
 export interface RenderFile {
@@ -21,6 +21,10 @@ export interface ValueStep {
   readonly text: string;
   /** Locates a value that is embedded in another file, by its keys or by its position in `text`. If this is set, `name` is not a path. */
   readonly locate?: (keys: readonly string[], inText?: Pick<Location, 'line' | 'column'>) => Location;
+  /** The place of embedded values, if a fix can write to it. */
+  readonly slot?: Slot;
+  /** Set if `locate` gives only the reference to the values, which are a text at `slot`. */
+  readonly isReferred?: true;
 }
 
 /** The settings to render a chart with; the names must match programs/render/helm.go. */

@@ -34,6 +34,8 @@ import {
 } from './outcome.ts';
 import { type Direct, delivered, named, type RenderingContext, refusalOf } from './rendering.ts';
 import { outermost, type Place, pathsOf } from './roots.ts';
+import { betterApis } from './served.ts';
+import { tracedThrough } from './trace_through.ts';
 
 /** The renderings of all GitOps sources of a folder. `count` is the number of GitOps sources that gave a rendering. */
 export interface GitOpsRenderings {
@@ -203,6 +205,8 @@ interface Planned extends Pending {
   readonly refusals: readonly EngineError[];
   /** The Applications of an ApplicationSet. */
   readonly generated?: readonly Document[];
+  /** The objects of its cluster that are known so far. */
+  readonly objects?: readonly Document[];
 }
 
 async function plan(source: Pending, objects: readonly Document[], by: RenderingContext): Promise<Planned> {
@@ -226,6 +230,7 @@ async function plan(source: Pending, objects: readonly Document[], by: Rendering
     plans: planned.flatMap(({ plans }) => plans),
     refusals: [...planned.flatMap(({ refusal }) => refusal ?? []), ...set.refusals],
     generated: set.results,
+    objects,
   };
 }
 
@@ -262,7 +267,14 @@ async function run(plan: Plan, source: Planned, by: RenderingContext): Promise<R
     plan.kind === 'chart'
       ? { ...plan, source: { ...plan.source, ...at } }
       : { ...plan, source: { ...plan.source, ...at } };
-  return renderPlan(own, by).catch(refusalOf);
+  const first = await renderPlan(own, by).catch(refusalOf);
+  if (own.kind !== 'chart' || foreign === undefined || first === undefined || first instanceof EngineError)
+    return first;
+  const { job } = own.source;
+  const better = betterApis(first.source, source.objects ?? [], job.kubeVersion);
+  if (better.length === 0) return first;
+  const apiVersions = [...(job.apiVersions ?? []), ...better];
+  return renderPlan({ ...own, source: { ...own.source, job: { ...job, apiVersions } } }, by).catch(refusalOf);
 }
 
 /** Takes the results of one source, which has one for each plan. */
@@ -301,7 +313,7 @@ function take(source: Planned, results: readonly Result[], job: Job, work: Work)
 /** Takes plain manifests, which need no rendering. The search has found those of the repository, with the GitOps sources in them. */
 function takeFiles(files: readonly Source[], { place }: Planned, job: Job, work: Work): void {
   const { deliveredBy } = job;
-  const applied = files.map((file) => ({ ...file, deliveredBy }));
+  const applied = files.map((file) => ({ ...file, deliveredBy, referredAt: place }));
   work.files.push(...applied);
   for (const stream of applied.filter(({ name }) => !existsSync(name)))
     job.applied.push({ stream, fetchedAt: place });
@@ -316,7 +328,9 @@ function takeRendering(
   const label = (number: string): string => `${nameOf(source.document)}${number}`;
   const whole = delivered(result, job.deliveredBy);
   const name = unique(work.names, (number) => named(whole, label(number)).source.name);
-  const rendered = { ...whole, source: { ...whole.source, name, ...(isPartial && { isPartial }) } };
+  const trace = whole.source.trace && tracedThrough(whole.source.trace, work.documents, source.place);
+  const stream = { referredAt: source.place, ...whole.source, name, ...(trace && { trace }) };
+  const rendered = { ...whole, source: { ...stream, ...(isPartial && { isPartial }) } };
   work.rendered.push(rendered);
   work.warnings.push(...(plan.warnings ?? []));
   const isFetched = isForeign(plan);

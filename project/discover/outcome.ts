@@ -2,6 +2,7 @@
 // Decides whether a GitOps source that cannot be rendered is an error or a part that is not checked, and words both.
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import { EngineError, type Location } from '../../engine/index.ts';
+import { isRemoteName, positionToEdit } from '../../engine/location.ts';
 import { type Document, locate, type Source } from '../../engine/manifest/index.ts';
 import { type Plan, uncheckedBy } from '../../engine/render/index.ts';
 
@@ -60,7 +61,8 @@ export async function placeOf({ document, stream, fetchedAt }: Declared): Promis
   const location = locate(stream, document, '');
   const traced = (await stream.trace?.({ document, pointer: '', location })) ?? location;
   const { source: file, sourceLine: line = 1, sourceColumn: column = 1 } = traced;
-  return file === undefined ? traced : { file, line, column };
+  if (file === undefined) return traced;
+  return isRemoteName(file) ? positionToEdit(traced) : { file, line, column };
 }
 
 /** A place in a rendering is in no file, and a fetched file is not the user's. The source's own place then stands for it. */

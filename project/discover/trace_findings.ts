@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Traces findings in the output of Helm or Kustomize back to the files that a person edits.
-import type { Decision, Finding, Source } from '../../engine/index.ts';
+import type { Decision, Finding, Location, Source } from '../../engine/index.ts';
+import { isRemoteName, positionToEdit } from '../../engine/location.ts';
 import { type Document, locate, withOrigin } from '../../engine/manifest/index.ts';
 
 /** The files, renderings and objects that findings are about. */
@@ -18,9 +19,10 @@ export async function withPlaces(
   decision: Decision,
   { sources, documents }: PlacedObjects,
 ): Promise<Decision> {
-  // Only renderings have `trace`. It maps a field of the rendered output to the line that produced it.
   const traced = new Map(
-    sources.flatMap((source) => (source.trace === undefined ? [] : [[source.name, source]])),
+    sources.flatMap((source) =>
+      (source.trace ?? source.referredAt) === undefined ? [] : [[source.name, source]],
+    ),
   );
   if (!decision.findings.some(({ location }) => traced.has(location?.file ?? ''))) return decision;
   // `repeats` are identical copies of an object in other renderings. A finding may point to any of them.
@@ -30,28 +32,57 @@ export async function withPlaces(
   );
   // All at once, so that each chart is rendered once for all its findings, and charts are rendered in parallel.
   const findings = await Promise.all(
-    decision.findings.map((finding) => {
+    decision.findings.map(async (finding) => {
       const source = traced.get(finding.location?.file ?? '');
-      return source === undefined ? finding : placed(finding, source, objects.get(source.name) ?? []);
+      const location = source && (await placeOf(finding, source, objects.get(source.name) ?? []));
+      return source && location ? { ...finding, location: inUsersFile(location, source) } : finding;
     }),
   );
   return { ...decision, findings };
 }
 
-async function placed(finding: Finding, source: Source, documents: readonly Document[]): Promise<Finding> {
-  const { path: pointer = '' } = finding;
+async function placeOf(
+  finding: Finding,
+  source: Source,
+  documents: readonly Document[],
+): Promise<Location | undefined> {
   const location = finding.location && withOrigin(finding.location, source);
-  if (location === undefined) return finding;
-  // A finding has only a position in the rendered text. Find the object whose field is at that position.
-  const { line, column } = location;
-  const begin = documents.findLast((document) => document.line <= line)?.line;
+  const document = source.trace && objectOfFinding(finding, source, documents);
+  if (location === undefined || document === undefined || source.trace === undefined) return location;
+  // The finding of a missing field is at its parent. Only its fix names the field.
+  const wanted = finding.fix?.find(({ op }) => op !== 'test')?.path;
+  const {
+    slot: _forFix,
+    inText: _unused,
+    ...place
+  } = await source.trace({ document, pointer: finding.path ?? '', location, ...(wanted && { wanted }) });
+  return place;
+}
+
+/** A finding has only a position in the text of its source. This is the one of the source's `documents` whose field is there. */
+export function objectOfFinding(
+  { location, path = '' }: Finding,
+  source: Source,
+  documents: readonly Document[],
+): Document | undefined {
+  if (location === undefined) return undefined;
+  const begin = documents.findLast((document) => document.line <= location.line)?.line;
   // The items of a List begin on the same line as the List.
-  const document = documents
+  return documents
     .filter((one) => one.line === begin)
     .find((one) => {
-      const place = locate(source, one, pointer);
-      return place.line === line && place.column === column;
+      const { line, column } = locate(source, one, path);
+      return line === location.line && column === location.column;
     });
-  if (document === undefined || source.trace === undefined) return { ...finding, location };
-  return { ...finding, location: await source.trace({ document, pointer, location }) };
+}
+
+/** A place in fetched content gives way to the entry that brings it, and stays as the second place. */
+function inUsersFile(location: Location, { referredAt }: Source): Location {
+  if (referredAt === undefined || !isRemoteName(positionToEdit(location).file)) return location;
+  const { file, line, column, source } = location;
+  return {
+    ...location,
+    ...(source === undefined && { source: file, sourceLine: line, sourceColumn: column }),
+    decidedBy: { ...location.decidedBy, ...positionToEdit(referredAt) },
+  };
 }

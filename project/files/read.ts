@@ -3,6 +3,7 @@
 
 import { closeSync, fstatSync, lstatSync, openSync, readSync, statSync } from 'node:fs';
 import { codeOf, describeErrno } from '../../base/error.ts';
+import { draftOf } from '../../base/files/drafts.ts';
 import { EngineError, type Source } from '../../engine/index.ts';
 
 /** The largest manifest that is read. */
@@ -26,6 +27,8 @@ export function readLarge(path: string, maxBytes: number): Source {
     throw unread(path, 'it is a device or a socket', 'name a file, a folder, or - for standard input');
   if (status.isFIFO() && !isOpened(path))
     throw unread(path, 'it is a named pipe', 'pass the pipe as standard input: countersign check - < PIPE');
+  const draft = status.isFile() ? draftOf(path) : undefined;
+  if (draft !== undefined) return { name: path, bytes: draft };
   // One extra byte lets a single read show that the file has ended.
   const expected = status.isFile() ? Math.max(status.size + 1, SMALL_BYTES) : CHUNK_BYTES;
   return { name: path, bytes: attempt(path, () => readSteady(path, { expected, maxBytes })) };

@@ -108,13 +108,9 @@ describe('check --fix', () => {
     ]);
   });
 
-  it('says where to change standard input and rendered objects', async () => {
+  it('says where to change standard input', async () => {
     const { err } = await countersign(['check', '-', '--policy', RULES, '--fix'], { input: WEB });
     expect(err).toContain('not fixed: -:5:1: standard input cannot be changed: name the file instead');
-    const chart = await check(join(EXAMPLES, 'chart'), '--root', EXAMPLES, '--policy', RULES, '--fix');
-    expect(chart.err).toContain(
-      'its object is rendered: change the template, the values or the overlay that it comes from [custom.few-revisions]',
-    );
   });
 
   it('pins images to the digests that the registry has', async () => {

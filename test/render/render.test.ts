@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { parseCommand } from '../../cli/args.ts';
 import { joinSources, render } from '../../cli/check/render.ts';
-import { openFetching } from '../../cli/fetch/fetching.ts';
+import { openFetching } from '../../cli/inputs/fetching.ts';
 import { readInputs } from '../../cli/inputs/render.ts';
 import { openRenderer } from '../../engine/render/index.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';

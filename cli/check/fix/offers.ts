@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// For `check --fix`: selects the findings that have a fix, and finds the file and the object that each fix changes.
+// For `check --fix`: selects the findings that have a fix, and finds the object that each fix changes.
 
-import type { FixProposal } from '../../../engine/fix/index.ts';
+import type { FixOperation } from '../../../engine/fix/index.ts';
 import { type Document, type Finding, objectId, type Source } from '../../../engine/index.ts';
-import { locate } from '../../../engine/manifest/index.ts';
+import { objectOfFinding } from '../../../project/discover/trace_findings.ts';
+import type { Scope } from './scopes.ts';
 
-/** A fix with its finding, and the object that it changes. */
+/** A fix with its finding, and the object that it changes. `source` is the file or rendering that has the object. */
 export interface FixOffer {
+  readonly scope: Scope;
   readonly finding: Finding;
+  readonly source: Source;
   readonly document: Document;
-  readonly proposal: FixProposal;
+  readonly fix: readonly FixOperation[];
 }
 
 /** A fix that cannot be applied, with the reason. */
@@ -18,42 +21,30 @@ export interface UnappliedFix {
   readonly reason: string;
 }
 
-/** The fixes of a check, by the file that they change. */
-export interface FixOffers {
-  readonly files: ReadonlyMap<Source, readonly FixOffer[]>;
-  readonly unfixed: readonly UnappliedFix[];
-}
-
-/** The files and objects that a check has read. */
-export interface ReadObjects {
-  readonly sources: readonly Source[];
-  readonly documents: readonly Document[];
-}
-
-/** Groups by file the fixes of all findings that block or warn. Findings that existed before `--against` (`inherited`) are left alone. */
-export function collectFixOffers(
-  findings: readonly Finding[],
-  { sources, documents }: ReadObjects,
-): FixOffers {
+/**
+ * The fixes of all findings that block or warn. Findings that existed before `--against` (`inherited`) are left alone. A finding has one
+ * offer for each rendering that repeats its object.
+ */
+export function collectFixOffers(scope: Scope): readonly (FixOffer | UnappliedFix)[] {
+  const { sources, documents, evaluation } = scope.evaluated;
   const byName = new Map(sources.map((source) => [source.name, source] as const));
   const byObject = Map.groupBy(documents, (document) => keyOf(document.file, document.id));
-  const files = new Map<Source, FixOffer[]>();
-  const unfixed: UnappliedFix[] = [];
-  for (const finding of findings.filter(isOpen)) {
-    const source = byName.get(finding.location?.file ?? '');
-    const reason = finding.fixFault ?? reasonOf(source); // `fixFault` says why the rule's own fix is unusable
-    const own = source && byObject.get(keyOf(source.name, finding.object));
-    const document = source && own && documentOf(finding, source, own);
-    if (reason !== undefined) unfixed.push({ finding, reason });
-    else if (source === undefined || document === undefined)
-      unfixed.push({ finding, reason: 'its object is not in a file of this check' });
-    else {
-      const offers = files.get(source) ?? [];
-      offers.push(offerOf(finding, document));
-      files.set(source, offers);
-    }
-  }
-  return { files, unfixed };
+  return evaluation.decision.findings
+    .filter(isOpen)
+    .flatMap((finding): readonly (FixOffer | UnappliedFix)[] => {
+      const own = byName.get(finding.location?.file ?? '');
+      // `fixFault` says why the rule's own fix is unusable.
+      if (finding.fixFault !== undefined) return [{ finding, reason: finding.fixFault }];
+      if (own?.name === '-')
+        return [{ finding, reason: 'standard input cannot be changed: name the file instead' }];
+      const same = byObject.get(keyOf(own?.name ?? '', finding.object)) ?? [];
+      const first = same.length === 1 ? same[0] : own && objectOfFinding(finding, own, same);
+      if (first === undefined) return [{ finding, reason: 'its object is not in a file of this check' }];
+      return [first, ...(first.repeats ?? [])].flatMap((document) => {
+        const source = byName.get(document.file);
+        return source === undefined ? [] : [{ scope, finding, source, document, fix: finding.fix ?? [] }];
+      });
+    });
 }
 
 const isOpen = ({ result, inherited, fix, fixFault }: Finding): boolean =>
@@ -63,31 +54,3 @@ const isOpen = ({ result, inherited, fix, fixFault }: Finding): boolean =>
 
 const keyOf = (file: string, id: Document['id']): string =>
   `${file}\n${id === undefined || id.kind === '' ? '' : objectId(id)}`;
-
-/** Why the objects of a source cannot be fixed; undefined if they can. */
-function reasonOf(source: Source | undefined): string | undefined {
-  if (source?.name === '-') return 'standard input cannot be changed: name the file instead';
-  if (source?.origins === undefined) return undefined;
-  return 'its object is rendered: change the template, the values or the overlay that it comes from';
-}
-
-/** The object of a finding. If several objects of one file have the same name, line and column decide. */
-function documentOf(finding: Finding, source: Source, own: readonly Document[]): Document | undefined {
-  const [only, second] = own;
-  if (second === undefined) return only;
-  return own.find((document) => {
-    const { line, column } = locate(source, document, finding.path ?? '');
-    return line === finding.location?.line && column === finding.location.column;
-  });
-}
-
-const offerOf = (finding: Finding, document: Document): FixOffer => ({
-  finding,
-  document,
-  proposal: {
-    rule: finding.rule,
-    index: document.index,
-    pointer: document.pointer,
-    fix: finding.fix ?? [],
-  },
-});

@@ -54,7 +54,7 @@ const unpinned = (ref: string, why: string): { readonly reason: string } => ({
 /** Replaces each `pin` of a fix with the pinned reference. */
 export async function resolvePins(offer: FixOffer, pin: ImagePinner): Promise<FixOffer | UnappliedFix> {
   const fix: FixOperation[] = [];
-  for (const operation of offer.proposal.fix) {
+  for (const operation of offer.fix) {
     if (operation.op !== 'pin') {
       fix.push(operation);
       continue;
@@ -67,7 +67,7 @@ export async function resolvePins(offer: FixOffer, pin: ImagePinner): Promise<Fi
     if ('reason' in result) return { finding: offer.finding, reason: result.reason };
     fix.push({ op: 'replace', path: operation.path, value: result.pinned });
   }
-  return { ...offer, proposal: { ...offer.proposal, fix } };
+  return { ...offer, fix };
 }
 
 /** The image reference at a path. Custom kinds may write the parts of an image in several places, which only a person can pin. */

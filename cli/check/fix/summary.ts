@@ -4,6 +4,7 @@
 import { oneLine } from '../../../base/escape/log.ts';
 import { plural } from '../../../base/text.ts';
 import type { Decision, Finding } from '../../../engine/index.ts';
+import { positionToEdit } from '../../../engine/location.ts';
 import { positionPrefix } from '../../../reports/location.ts';
 import type { FixMode } from './flag.ts';
 import type { UnappliedFix } from './offers.ts';
@@ -37,12 +38,12 @@ export function fixedText(
 /** One line for each reason in a file. A chart may have very many findings with the same one. */
 function linesOf(unfixed: readonly UnappliedFix[]): readonly string[] {
   const groups = Map.groupBy(unfixed, ({ finding, reason }) =>
-    JSON.stringify([finding.location?.source ?? finding.location?.file, reason]),
+    JSON.stringify([finding.location && positionToEdit(finding.location).file, reason]),
   );
   return [...groups.values()].map((group) => {
-    const findings = group.map(({ finding }) => finding);
+    const findings = [...new Set(group.map(({ finding }) => finding))];
     const [first] = group;
-    const more = group.length === 1 ? '' : ` (and ${group.length - 1} more there)`;
+    const more = findings.length === 1 ? '' : ` (and ${findings.length - 1} more there)`;
     return `not fixed: ${positionPrefix(first?.finding.location)}${oneLine(first?.reason ?? '')} [${rulesOf(findings)}]${more}\n`;
   });
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `check --fix`: writes a fixed file, unless it is read-only or has changed since it was read.
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs';
-import type { TextPart } from '../../../engine/fix/index.ts';
+import { type TextPart, textOf } from '../../../engine/fix/index.ts';
 import { EngineError, type Source } from '../../../engine/index.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { writeOutputFile } from '../../../project/files/whole.ts';
@@ -27,7 +27,7 @@ export function staleReason({ name, bytes }: Source): string | undefined {
 export function writeFixed({ name }: Source, parts: readonly TextPart[]): string | undefined {
   if (isReadOnly(name)) return 'the file is read-only: make it writable, or apply the patch of --fix=diff';
   return errorAsReason(() => {
-    writeOutputFile(name, parts.map(({ after }) => after).join(''));
+    writeOutputFile(name, textOf({ parts }));
     return undefined;
   });
 }

@@ -17,7 +17,6 @@ import { listSet, type ObjectSet, refuseDuplicates } from '../../../engine/recor
 import type { Renderer } from '../../../engine/render/index.ts';
 import { openYamlReader, type YamlReader } from '../../../engine/toolchain/yaml.ts';
 import { nothingIn, objectsIn } from '../../../project/discover/documents.ts';
-import { lazyRenderer } from '../../../project/discover/renderer.ts';
 import type { ReadSources } from '../../../project/discover/sources.ts';
 import { withPlaces } from '../../../project/discover/trace_findings.ts';
 import { typesBeside } from '../../../project/discover/typed_files.ts';
@@ -29,13 +28,14 @@ import { trustOf } from '../../../project/people/standing.ts';
 import { findProject, type LoadedProject } from '../../../project/project.ts';
 import type { Args } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
-import { type Fetching, openFetching } from '../../fetch/fetching.ts';
 import { severityIn } from '../../flags/fail_on.ts';
 import { layoutOf, nextSteps } from '../../flags/layout.ts';
 import { isExcludedBy } from '../../flags/search.ts';
 import { readToken } from '../../flags/token.ts';
 import { noteDeletes, reduceToNames } from '../../inputs/deletes.ts';
+import { type Fetching, openFetching } from '../../inputs/fetching.ts';
 import { readInputs, refuseUnstable, skippedOf } from '../../inputs/render.ts';
+import { rendererFor } from '../../inputs/renderer.ts';
 import { namespaceFor } from '../../inputs/schema.ts';
 import type { Io } from '../../io.ts';
 import { withProgress } from '../../output/progress.ts';
@@ -70,12 +70,7 @@ export async function checkOnServer(args: Args, io: Io, options: ServerCheckOpti
   const reader = openYamlReader(installation.toolchain);
   const found = findProject(args.text('project'), reader);
   const fetching = openFetching({ args, io, found, isSigned: true });
-  const renderer = lazyRenderer({
-    toolchain: installation.toolchain,
-    yaml: reader,
-    find: fetching.find,
-    now: io.now(),
-  });
+  const renderer = rendererFor({ installation, reader, find: fetching.find }, io);
   try {
     return await checkWith(args, io, { ...options, installation, reader, renderer, fetching, found });
   } finally {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // One object can be deployed in several variants: by different overlays, values files or folders. This file names the variants of each
 // object, because an accepted or inherited finding holds only in the variant that had it.
+import { isRemoteName, withoutVersion } from '../../location.ts';
 import { type Document, locate, type Source, withOrigin } from '../../manifest/index.ts';
 import { byObject } from './cause.ts';
 import { type Finding, objectId } from './finding.ts';
@@ -35,8 +36,10 @@ export interface Occurrences {
 /** Names the variants of every object, and indexes them by object id and file. `repeats` are exact copies in other renderings. */
 export function occurrencesIn({ documents, sources, pathOf }: Variants): Occurrences {
   const named = new Map(sources.map((source) => [source.name, source]));
+  // Fetched content has the same name in every folder, and a finding stays the same one in a new version.
+  const nameOf = (path: string): string => (isRemoteName(path) ? withoutVersion(path) : pathOf(path));
   const variantsIn = ({ file }: Document): readonly string[] =>
-    usesOf(named.get(file) ?? { name: file }).flatMap((use) => variantsOf(use, pathOf, []));
+    usesOf(named.get(file) ?? { name: file }).flatMap((use) => variantsOf(use, nameOf, []));
   const occurrencesOf = (document: Document): readonly Occurrence[] =>
     [document, ...(document.repeats ?? [])].flatMap((written) =>
       variantsIn(written).map((variant) => ({ variant, document, written })),

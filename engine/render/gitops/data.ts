@@ -11,6 +11,8 @@ export interface KnownData {
   /** Its name for messages, such as `Secret "vars"`. */
   readonly name: string;
   readonly data: ConfigData;
+  /** The object, if the repository has it. */
+  readonly document?: Document;
   /** The keys whose values only the cluster has. Undefined if not even the keys are known. */
   readonly hidden: readonly string[] | undefined;
 }
@@ -30,7 +32,7 @@ export function referencedData(
 ): KnownData | undefined {
   const name = `${reference.at('kind').requiredText()} ${JSON.stringify(reference.at('name').requiredText())}`;
   const found = referencedObject(reference, 'v1', namespace, context);
-  if (found !== undefined) return { name, ...splitData(found, context) };
+  if (found !== undefined) return { name, document: found, ...splitData(found, context) };
   const makers = context.search?.mayLack ? makersOf(reference, namespace, context) : undefined;
   if (reference.at('optional').flag() && (makers ?? []).length === 0) return undefined;
   if (makers === undefined)

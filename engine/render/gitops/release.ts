@@ -94,6 +94,7 @@ function planOf(
     ...unknownIn(values, chart, context),
     source: {
       ...chart.source,
+      valuesSlot: spec.at('values').slot(),
       ...(defaults === undefined ? {} : { defaults }),
       ...(after === undefined ? {} : { after }),
       job: {

@@ -3,7 +3,7 @@
 import { orUndefined } from '../../../base/error.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import type { Location } from '../../error.ts';
-import type { JsonValue } from '../../manifest/index.ts';
+import { type Document, type JsonValue, parsePointerOrNone } from '../../manifest/index.ts';
 import type { ValueStep } from '../program.ts';
 import type { GitOpsContext } from './context.ts';
 import { referencedData } from './data.ts';
@@ -41,7 +41,7 @@ function inlineValues(own: SpecNode): ReleaseValues {
   if (!own.isPresent) return NONE;
   const [name, text] = ['spec.values', JSON.stringify(own.object())];
   return {
-    steps: [{ kind: 'yaml', name, text, locate: (keys) => own.locationBelow(keys) }],
+    steps: [{ kind: 'yaml', name, text, locate: (keys) => own.locationBelow(keys), slot: own.slot() }],
     unknown: standInsIn(own.value ?? null, own, name),
   };
 }
@@ -88,13 +88,28 @@ function valuesFrom(
     return reference.refuse(`has no valid text under ${JSON.stringify(key)}`, 'save the values as UTF-8');
   if (value === undefined)
     return reference.at('optional').flag() ? NONE : reference.refuse(`has no key ${JSON.stringify(key)}`);
-  const steps = [stepOf(reference, name, target, value)];
+  const steps = [
+    { ...stepOf(reference, name, target, value), ...(target === '' && slotIn(known.document, key)) },
+  ];
   if (!isHidden && !value.includes(STAND_IN)) return { steps, unknown: [] };
   if (target !== '') return { steps, unknown: [unknownAt(keys, reference, name)] };
   // Helm reports values that cannot be read.
   const parsed = orUndefined(() => context.yaml.read(Buffer.from(value), name)) ?? [];
   return { steps, unknown: parsed.flatMap(({ json }) => standInsIn(parseJsonBytes(json), reference, name)) };
 }
+
+/** The values of a Secret are encoded or encrypted, so only those of a ConfigMap have a place to edit. */
+const slotIn = (document: Document | undefined, key: string): Pick<ValueStep, 'slot' | 'isReferred'> =>
+  document?.id?.kind === 'ConfigMap'
+    ? {
+        isReferred: true,
+        slot: {
+          file: document.file,
+          line: document.line,
+          keys: [...parsePointerOrNone(document.pointer), 'data', key],
+        },
+      }
+    : {};
 
 /** A values file (`yaml`), or one value as `--set` or `--set-string` takes it. */
 function stepOf(reference: SpecNode, name: string, target: string, value: string): ValueStep {

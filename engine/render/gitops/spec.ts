@@ -10,6 +10,8 @@ import {
   isObject,
   type JsonValue,
   locate,
+  parsePointerOrNone,
+  type Slot,
   type Source,
 } from '../../manifest/index.ts';
 
@@ -140,6 +142,12 @@ export class SpecNode {
     return locate(this.#source, this.#document, this.#pointer);
   }
 
+  /** The place at which a fix writes this value, which may be missing. */
+  slot(): Slot {
+    const { line, pointer } = this.#document;
+    return { file: this.#source.name, line, keys: parsePointerOrNone(pointer + this.#pointer) };
+  }
+
   /** The location of a value below this one. */
   locationBelow(keys: readonly string[]): Location {
     return keys.reduce<SpecNode>((spec, key) => spec.at(key), this).location();
@@ -163,12 +171,12 @@ export class SpecNode {
       location: this.location(),
       hint:
         hint ??
-        'docs/guides/charts.md#supported-fields lists the fields of Flux and Argo CD that are supported',
+        'docs/reference/rendering.md#supported-fields lists the fields of Flux and Argo CD that are supported',
     });
   }
 
   refuseRemote(what: string): never {
-    throw new EngineError('RENDER_REMOTE', `${what} is remote, and nothing is fetched`, {
+    throw new EngineError('RENDER_REMOTE', `${what} is remote, and cannot be fetched`, {
       location: this.location(),
       hint: 'download it, and pass its folder or archive with --chart PATH',
     });

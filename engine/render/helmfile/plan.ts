@@ -67,6 +67,7 @@ export async function planRelease(
   const source: ChartSource = {
     ...chart,
     job: { ...jobOf(release, context), values: [...steps, ...context.job.values] },
+    valuesSlot: { ...at, keys: ['values', '-'] },
     readGiven: (path) => openRootedReader(context.root).file(path),
     ...(change === undefined ? {} : { after: { renderers: [change], hooks: 'combined', at } }),
   };

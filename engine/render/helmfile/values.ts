@@ -59,7 +59,13 @@ export const yamlSteps = async (
 async function yamlStep(item: Entry, release: Release, context: HelmfileContext): Promise<Steps> {
   if (item.text === undefined) {
     const [name, text] = [item.at().file, JSON.stringify(jsonOf(item) ?? {})];
-    const step: ValueStep = { kind: 'yaml', name, text, locate: (keys) => placeBelow(item, keys) };
+    const step: ValueStep = {
+      kind: 'yaml',
+      name,
+      text,
+      locate: (keys) => placeBelow(item, keys),
+      slot: { ...item.at(), keys: [] },
+    };
     return { steps: [step], gaps: gapsBelow(item, context.markers) };
   }
   if (isAddress(item.text)) return remoteStep(item, context);

@@ -10,25 +10,31 @@ import {
   type JsonValue,
   parsePointerOrNone,
   positionsAlong,
+  type Slot,
   type Source,
   type Trace,
+  type TracedLocation,
   type TracedValue,
   tryReadDocuments,
 } from '../../manifest/index.ts';
 import { lazily } from '../../toolchain/reply.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
 import type { RenderFile, RenderResponse } from '../program.ts';
-import { decidingActions, type OutputValue, offsetAt, templateOffset } from './decided.ts';
+import { type ValueBehind, valueBehind } from './behind.ts';
+import { type OutputValue, offsetAt, templateOffset } from './decided.ts';
 import { type ChartValues, layersFor } from './layers.ts';
 import { type MarkedChart, markChart, outputsOf, type TemplateOutput, templateName } from './outputs.ts';
-import { valueRead } from './reads.ts';
 import { childOf, follow, isBranch, stepsIn } from './steps.ts';
-import { findSetting, plainLocation } from './values.ts';
+import { findSetting, nearestIn, plainLocation, slotIn, type ValuePlace, valuesOf } from './values.ts';
 
 /** A rendered chart whose lines can be traced. */
 export interface TracedChart extends ChartValues {
   /** The place of a HelmRelease's post-renderers, which patch the rendered objects. A value that they changed is traced to it. */
   readonly after?: Location;
+  /** The entry that brings a template which is not the user's: the release of a fetched chart, or a dependency in Chart.yaml. */
+  readonly entryOf: (subchart: string | undefined) => Location | undefined;
+  /** The place for values, if the user has given none yet. */
+  readonly valuesSlot?: Slot | undefined;
   /** Renders the chart with other files, which it gets from `parts` when its turn has come. */
   readonly render: (parts: () => readonly RenderFile[]) => Promise<RenderResponse>;
   readonly yaml: YamlReader;
@@ -64,16 +70,40 @@ export function traceChart(chart: TracedChart): Trace {
     const below = posix.relative(chart.path, traced.location.source ?? '');
     const name = templateName(below);
     const rendering = name === '' ? undefined : await renderingOf(name);
-    if (rendering === undefined) return traced.location;
-    const { marked, outputs } = rendering;
-    const output = outputNamed(outputs, below);
-    if (output === undefined) return traced.location;
-    const before = chart.after && beforeChanges(output, traced, chart.yaml);
-    const found = findIn(output, { ...traced, pointer: before?.pointer ?? traced.pointer }, chart.yaml);
-    if (found === undefined) return traced.location;
-    const place = withTemplateLocation(traced.location, found, { chart, marked });
-    return before?.isChanged && chart.after ? { ...place, decidedBy: plainLocation(chart.after) } : place;
+    const output = rendering && outputNamed(rendering.outputs, below);
+    const place: Placed =
+      rendering && output ? traceIn(output, traced, { chart, marked: rendering.marked }) : traced.location;
+    const template = output?.path ?? below;
+    const isOwn = !chart.packed.some((folder) => template.startsWith(folder));
+    const entry =
+      isOwn || place.decidedBy ? undefined : chart.entryOf(/^charts\/([^/]+)/.exec(template)?.[1]);
+    const { value, ...location } = place;
+    return entry
+      ? { ...location, decidedBy: { ...plainLocation(entry), ...(value !== undefined && { value }) } }
+      : location;
   };
+}
+
+/** `value` names a value that no line of the user sets. */
+type Placed = TracedLocation & { readonly value?: string };
+
+function traceIn(output: TemplateOutput, traced: TracedValue, by: MarkedTrace): Placed {
+  const { chart, marked } = by;
+  const find = (pointer: string) => {
+    const before = chart.after && beforeChanges(output, { ...traced, pointer }, chart.yaml);
+    const found = findIn(output, { ...traced, pointer: before?.pointer ?? pointer }, chart.yaml);
+    return { found, isChanged: before?.isChanged };
+  };
+  const { found, isChanged } = find(traced.pointer);
+  if (found === undefined) return traced.location;
+  const place = withTemplateLocation(traced.location, found, chart);
+  if (isChanged && chart.after) return { ...place, decidedBy: plainLocation(chart.after) };
+  const behind = (field: OutputValue | undefined): ValueBehind | undefined =>
+    field && valueBehind(field, marked.definitions, () => valuesOf(layersFor(output, [], chart), chart.yaml));
+  const wanted = traced.wanted === undefined ? undefined : behind(find(traced.wanted).found);
+  const value = wanted?.isExact ? wanted : behind(found);
+  const slot = wanted?.isExact ? slotOf(output, [...wanted.path, ...wanted.rest], chart) : undefined;
+  return { ...place, ...(value && settingOf(output, value, chart)), ...(slot && { slot }) };
 }
 
 interface MarkedRendering {
@@ -141,7 +171,8 @@ function beforeChanges(
   );
   const found = same === undefined ? [] : follow(same.value, steps);
   const isChanged = found.length <= steps.length || (!isBranch(value) && found.at(-1)?.value !== value);
-  return { pointer: pointerOf(found.at(-1)?.path ?? []), isChanged };
+  const missing = isChanged ? [] : parsePointerOrNone(pointer).slice(steps.length);
+  return { pointer: pointerOf([...(found.at(-1)?.path ?? []), ...missing]), isChanged };
 }
 
 const sources = new WeakMap<TemplateOutput, Source>();
@@ -164,37 +195,54 @@ interface MarkedTrace {
   readonly marked: MarkedChart;
 }
 
-/** Adds the template line that wrote a value, and the setting behind it. For a missing value, its deepest existing parent counts. */
+/** Adds the template line that wrote a value. For a missing value, its deepest existing parent counts. */
 function withTemplateLocation(
   location: Location,
-  found: OutputValue,
-  { chart, marked }: MarkedTrace,
+  { output, trail }: OutputValue,
+  chart: TracedChart,
 ): Location {
-  const { output, trail } = found;
   const last = trail.at(-1);
   const offset = last && templateOffset(output, offsetAt(output.text, last.at));
   if (offset === undefined) return location;
   const before = output.template.slice(0, offset).split('\n');
-  const setting = settingOf(found, { chart, marked });
   return {
     ...location,
     source: join(chart.path, output.path),
     sourceLine: before.length,
     sourceColumn: (before.at(-1) ?? '').length + 1,
-    ...setting,
   };
 }
 
-/** Finds the values file or `--set` flag behind a value: from the `{{ … }}` that wrote it, to the entry of `.Values` that it reads. */
+/**
+ * Finds the values file or `--set` flag behind a value. For a template that is not the user's, the result names the whole value to set, and
+ * the nearest parent in the user's values stands for a value that only the defaults have.
+ */
 function settingOf(
-  found: OutputValue,
-  { chart, marked }: MarkedTrace,
-): Pick<Location, 'decidedBy' | 'setBy'> {
-  const deciding = decidingActions(found);
-  const path = deciding && valueRead(deciding.actions, marked.definitions);
-  if (deciding === undefined || path === undefined) return {};
-  const setting = findSetting(layersFor(found.output, path, chart), deciding, chart.yaml);
-  if (setting === undefined) return {};
-  const value = [...found.output.charts, ...path, ...setting.inside].join('.');
-  return 'flag' in setting ? { setBy: setting.flag } : { decidedBy: { ...setting.place, value } };
+  output: TemplateOutput,
+  behind: ValueBehind,
+  chart: TracedChart,
+): Pick<Placed, 'decidedBy' | 'inText' | 'setBy' | 'value'> {
+  const { path, rest, isExact } = behind;
+  const setting = findSetting(layersFor(output, path, chart), behind, chart.yaml);
+  if (setting !== undefined && 'flag' in setting) return { setBy: setting.flag };
+  const nameOf = (inside: readonly string[]): string => [...output.charts, ...path, ...inside].join('.');
+  const isOwn = !chart.packed.some((folder) => output.path.startsWith(folder));
+  if (setting !== undefined && (isOwn || !isExact)) return decidedAt(setting, nameOf(setting.inside));
+  if (!isExact || (isOwn && behind.written === rest.length)) return {};
+  // A list is set as a whole, and the template may have made it from a map.
+  const list = rest.findIndex((key, at) => at >= (setting?.inside.length ?? 0) && /^(?:-|\d+)$/.test(key));
+  const value = nameOf(list < 0 ? rest : rest.slice(0, list));
+  const place = setting ?? nearestIn(layersFor(output, [...path, ...rest], chart), chart.yaml);
+  return place === undefined ? { value } : decidedAt(place, value);
+}
+
+const decidedAt = ({ place, inText }: ValuePlace, value: string): Pick<Placed, 'decidedBy' | 'inText'> => ({
+  decidedBy: { ...place, value },
+  ...(inText && { inText }),
+});
+
+function slotOf(output: TemplateOutput, path: readonly string[], chart: TracedChart): Slot | undefined {
+  const { valuesSlot: first, yaml } = chart;
+  const slot = slotIn(layersFor(output, path, chart), yaml);
+  return slot ?? (first && { ...first, keys: [...first.keys, ...output.charts, ...path] });
 }

@@ -2,6 +2,7 @@
 // Lists the values files and flags that can set a value of a Helm chart, in the order of their precedence. A finding is then traced to the
 // last one that sets it.
 import { join } from 'node:path';
+import { isRemoteName } from '../../location.ts';
 import type { RenderFile, ValueStep } from '../program.ts';
 import { utf8OrUndefined } from '../text.ts';
 import type { TemplateOutput } from './outputs.ts';
@@ -13,7 +14,7 @@ export interface ChartValues {
   readonly path: string;
   /** The files of the chart, with paths relative to it. */
   readonly parts: readonly RenderFile[];
-  /** The folders of packed subcharts, such as `charts/cache/`. Nobody edits their values there. */
+  /** The folders that are packed or fetched, such as `charts/cache/`, or an empty text for the whole chart. Nobody edits their files. */
   readonly packed: readonly string[];
   /** The file that replaces the values.yaml of the chart. */
   readonly defaults?: string;
@@ -44,7 +45,8 @@ export function layersFor(
   });
   const names = chart.valuesFiles?.length ? chart.valuesFiles : [VALUES];
   const own = chart.packed.includes('') ? [] : names.flatMap((name) => layerOf(chart, name, whole));
-  return [...below, ...own, ...chart.values.map((step) => ({ step, path: whole }))];
+  const given = chart.values.filter(({ name, locate }) => locate !== undefined || !isRemoteName(name));
+  return [...below, ...own, ...given.map((step) => ({ step, path: whole }))];
 }
 
 function layerOf(
@@ -53,7 +55,13 @@ function layerOf(
   path: readonly string[],
 ): readonly ValueLayer[] {
   const part = parts.find((one) => one.path === name);
-  const text = part && utf8OrUndefined(part.bytes);
+  const text = part && (steps.get(part)?.text ?? utf8OrUndefined(part.bytes));
+  if (part === undefined || text === undefined) return [];
   const file = name === VALUES && defaults !== undefined ? defaults : join(chart, name);
-  return text === undefined ? [] : [{ step: { kind: 'yaml', name: file, text }, path }];
+  const step = steps.get(part) ?? { kind: 'yaml', name: file, text };
+  steps.set(part, step);
+  return [{ step, path }];
 }
+
+/** Each file is parsed once for all findings, which needs the same step each time. */
+const steps = new WeakMap<RenderFile, ValueStep>();

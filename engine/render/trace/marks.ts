@@ -18,13 +18,19 @@ export interface Mark {
   readonly includes: readonly string[];
 }
 
-/** The actions inside of a definition (`define`). */
-export type Definitions = ReadonlyMap<string, readonly Pick<Mark, 'reads' | 'includes'>[]>;
+/** The parts of a template outside of its definitions, or those of one definition (`define`). `text` is the whole file. */
+export interface TemplateBody {
+  readonly text: string;
+  readonly parts: readonly ScopedPart[];
+}
+
+export type Definitions = ReadonlyMap<string, TemplateBody>;
 
 /** A template that also writes marks, which tell where each part of its output comes from. */
 export interface MarkedTemplate {
   readonly text: string;
   readonly marks: readonly Mark[];
+  readonly body: TemplateBody;
   readonly definitions: Definitions;
 }
 
@@ -58,7 +64,7 @@ export function markTemplate(template: string): MarkedTemplate | undefined {
     if (part.code === '' || (part.word !== undefined && part.word !== 'block')) return written;
     return written.replace(/^\{\{(?:-\s)?\s*/, (open) => `${open}"${mark(part.start, part)}" }}{{`);
   });
-  return { text: text.join(''), marks, definitions: definitionsIn(all) };
+  return { text: text.join(''), marks, ...bodiesIn(template, all) };
 }
 
 function markText(template: string, part: ScopedPart, mark: (offset: number) => string): string {
@@ -74,10 +80,12 @@ function markText(template: string, part: ScopedPart, mark: (offset: number) => 
   return text + template.slice(last, part.end);
 }
 
-function definitionsIn(parts: readonly ScopedPart[]): Definitions {
-  const written = parts.filter(({ kind, word }) => kind === 'action' && word === undefined);
-  const groups = Map.groupBy(written, ({ definition }) => definition);
-  return new Map([...groups].flatMap(([name, some]) => (name === undefined ? [] : [[name, some] as const])));
+function bodiesIn(text: string, all: readonly ScopedPart[]): Pick<MarkedTemplate, 'body' | 'definitions'> {
+  const groups = Map.groupBy(all, ({ definition }) => definition);
+  const named = [...groups].flatMap(([name, parts]) =>
+    name === undefined ? [] : [[name, { text, parts }] as const],
+  );
+  return { body: { text, parts: groups.get(undefined) ?? [] }, definitions: new Map(named) };
 }
 
 /** A part of the output, up to the next one. */

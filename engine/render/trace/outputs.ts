@@ -5,7 +5,14 @@ import { basename } from 'node:path';
 import { piecesOf } from '../after/pieces.ts';
 import type { RenderFile, RenderResponse } from '../program.ts';
 import { utf8OrUndefined } from '../text.ts';
-import { type Definitions, type Mark, markTemplate, type UnmarkedOutput, unmark } from './marks.ts';
+import {
+  type Definitions,
+  type Mark,
+  markTemplate,
+  type TemplateBody,
+  type UnmarkedOutput,
+  unmark,
+} from './marks.ts';
 
 /** The output of one template file, with the places of the template that wrote it. */
 export interface TemplateOutput extends UnmarkedOutput {
@@ -13,6 +20,7 @@ export interface TemplateOutput extends UnmarkedOutput {
   readonly path: string;
   readonly template: string;
   readonly marks: readonly Mark[];
+  readonly body: TemplateBody;
   /** The names of the subcharts that lead to the template; none for the chart itself. */
   readonly charts: readonly string[];
 }
@@ -20,7 +28,7 @@ export interface TemplateOutput extends UnmarkedOutput {
 /** Templates with marks, as further files of a chart. */
 export interface MarkedChart {
   readonly parts: readonly RenderFile[];
-  readonly templates: readonly Pick<TemplateOutput, 'path' | 'template' | 'marks'>[];
+  readonly templates: readonly Pick<TemplateOutput, 'path' | 'template' | 'marks' | 'body'>[];
   readonly definitions: Definitions;
 }
 
@@ -39,7 +47,7 @@ export const templateName = (path: string): string => TEMPLATE.exec(path)?.[2] ?
 export function markChart(parts: readonly RenderFile[], names: ReadonlySet<string>): MarkedChart {
   const more: RenderFile[] = [];
   const templates: MarkedChart['templates'][number][] = [];
-  const definitions: [string, Definitions extends ReadonlyMap<string, infer D> ? D : never][] = [];
+  const definitions: [string, TemplateBody][] = [];
   for (const { path, bytes } of parts) {
     const [, folder, name = ''] = TEMPLATE.exec(path) ?? [];
     const template = folder === undefined || name.endsWith('NOTES.txt') ? undefined : utf8OrUndefined(bytes);
@@ -51,7 +59,7 @@ export function markChart(parts: readonly RenderFile[], names: ReadonlySet<strin
     const copy = `${templates.length}${SUFFIX}`;
     more.push({ path: `${folder}_${copy}`, bytes: Buffer.from(marked.text) });
     more.push({ path: `${folder}${copy}`, bytes: Buffer.from(printing(copy)) });
-    templates.push({ path, template, marks: marked.marks });
+    templates.push({ path, template, marks: marked.marks, body: marked.body });
   }
   return { parts: more, templates, definitions: new Map(definitions) };
 }

@@ -9,6 +9,8 @@ import {
   isObject,
   type JsonValue,
   locate,
+  parsePointerOrNone,
+  type Slot,
   type Source,
   textField,
   tryReadDocuments,
@@ -30,6 +32,7 @@ export interface Patch {
   /** The kind and name that the patch is for, as far as they are given. */
   readonly target: { readonly kind?: string; readonly name?: string };
   readonly locate: (path: readonly string[]) => DecidingLocation;
+  readonly slot: Slot;
 }
 
 /** Reads a file by its absolute path. */
@@ -81,6 +84,9 @@ function readPatch(
   return (tryReadDocuments(source, yaml) ?? []).map((document) => ({
     value: document.value,
     target: { ...(document.id && { kind: document.id.kind, name: document.id.name }), ...target },
+    slot: file
+      ? { file: file.name, line: document.line, keys: parsePointerOrNone(document.pointer) }
+      : own.slot(),
     locate: (path) => {
       const place = locate(source, document, pointerOf(path));
       return plainLocation(file === undefined ? own.locationInText(place) : place);
@@ -104,3 +110,6 @@ export const operationsOf = ({ value }: Patch): readonly Operation[] | undefined
         index,
       }))
     : undefined;
+
+/** An image without its tag and digest, as the entries of `images` name it. */
+export const imageName = (image: string): string => image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');

@@ -15,14 +15,20 @@ export function valueRead(
   actions: readonly Pick<Mark, 'reads' | 'includes'>[],
   definitions: Definitions,
 ): ContextPath | undefined {
-  const paths = allReads(actions, definitions).flatMap(([first, ...path]) =>
-    first === VALUES && path[0] !== GLOBAL ? [upToElement(path)] : [],
-  );
-  const [path = [], ...others] = paths;
+  const [path = [], ...others] = valuesIn(actions, definitions).map(upToElement);
   const length = path.findIndex((step, at) => others.some((other) => other[at] !== step));
   const common = length < 0 ? path : path.slice(0, length);
   return common.length === 0 ? undefined : common;
 }
+
+/** All paths below `.Values` that some actions read. */
+export const valuesIn = (
+  actions: readonly Pick<Mark, 'reads' | 'includes'>[],
+  definitions: Definitions,
+): readonly ContextPath[] =>
+  allReads(actions, definitions).flatMap(([first, ...path]) =>
+    first === VALUES && path[0] !== GLOBAL ? [path] : [],
+  );
 
 /** Cuts a path at the first `range`, because the index of the visited element is unknown. */
 function upToElement(path: ContextPath): ContextPath {
@@ -41,7 +47,7 @@ function allReads(
     ...action.includes.flatMap((name) => {
       if (seen.has(name)) return [];
       seen.add(name);
-      return (definitions.get(name) ?? []).flatMap(follow);
+      return (definitions.get(name)?.parts ?? []).filter(({ word }) => word === undefined).flatMap(follow);
     }),
   ];
   return actions.flatMap(follow);

@@ -22,6 +22,7 @@ import type { RenderFile } from '../program.ts';
 import { KUSTOMIZATIONS } from '../recognise.ts';
 import { realPath } from '../root.ts';
 import {
+  imageName,
   type Kustomization,
   locateInKustomization,
   type Operation,
@@ -30,6 +31,7 @@ import {
   patchesIn,
   type ReadFile,
 } from './patches.ts';
+import { generatedSlot, slotOf } from './slot.ts';
 import { childOf, follow, isBranch, stepsIn, type TraceStep } from './steps.ts';
 
 /** A Kustomize folder whose objects can be traced. */
@@ -55,13 +57,16 @@ export function traceFolder({ path: folder, files, changedBy, yaml }: TracedFold
     return part && { name: join(folder, relative(real, path)), bytes: part.bytes };
   };
   let known: readonly Kustomization[] | undefined;
-  return async ({ document, pointer, location }) => {
+  return async ({ document, pointer, location, wanted: field }) => {
     const path = realPath(location.source ?? '');
     const source = read(path);
     if (source === undefined) return location;
     known ??= [...(changedBy === undefined ? [] : [changedBy]), ...kustomizationsIn(files, read, yaml)];
     const maker = known.find((one) => one.fields.location().file === source.name);
-    if (maker !== undefined) return generated(location, document, maker);
+    if (maker !== undefined) {
+      const slot = field === undefined ? undefined : generatedSlot(field, document, maker, read);
+      return { ...generated(location, document, maker), ...(slot && { slot }) };
+    }
     const original = originalOf(document, tryReadDocuments(source, yaml) ?? []);
     if (original === undefined) return location;
     const steps = stepsIn(document.value, parsePointerOrNone(pointer));
@@ -75,8 +80,17 @@ export function traceFolder({ path: folder, files, changedBy, yaml }: TracedFold
     const found = follow(original.value, steps);
     const { line, column } = locate(source, original, pointerOf(found.at(-1)?.path ?? []));
     const decidedBy = isUnchanged(wanted) ? undefined : changeOf(wanted, known, { read, yaml });
+    const patches = (): readonly Patch[] =>
+      (known ?? [])
+        .flatMap((one) => patchesIn(one, read, yaml).toReversed())
+        .filter((one) => isFor(one, document));
+    const slot =
+      field === undefined
+        ? undefined
+        : slotOf(field, { document, original, source, kustomizations: known, patches: patches() });
     return {
       ...location,
+      ...(slot && { slot }),
       sourceLine: line,
       sourceColumn: column,
       ...(decidedBy === undefined ? {} : { decidedBy }),
@@ -167,8 +181,6 @@ function settingIn(one: Kustomization, { original, steps }: BuiltValue): Decidin
   return path === 'spec/replicas' ? entryOf(one, 'replicas', original.id?.name) : undefined;
 }
 
-const imageName = (image: string): string => image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');
-
 /** The place of the entry with a name. Argo CD writes images as text: `web:1.2` or `web=registry.example/web:1.2`. */
 function entryOf(one: Kustomization, field: string, name: string | undefined): DecidingLocation | undefined {
   const items = one.fields.at(field).value;
@@ -182,15 +194,15 @@ function entryOf(one: Kustomization, field: string, name: string | undefined): D
 }
 
 function lastPatch(patches: readonly Patch[], wanted: BuiltValue): DecidingLocation | undefined {
-  const { kind, name = '' } = wanted.document.id ?? {};
   for (const patch of patches.toReversed()) {
-    const { target } = patch;
-    const isFor = (target.kind ?? kind) === kind && matches(target.name, name);
-    const path = isFor ? touched(patch, wanted) : undefined;
+    const path = isFor(patch, wanted.document) ? touched(patch, wanted) : undefined;
     if (path !== undefined) return patch.locate(path);
   }
   return undefined;
 }
+
+const isFor = ({ target }: Patch, { id }: Document): boolean =>
+  (target.kind ?? id?.kind) === id?.kind && matches(target.name, id?.name ?? '');
 
 /** Whether a patch targets a name, which may have got a prefix or suffix. A regular expression always fits; the value is compared too. */
 const matches = (pattern: string | undefined, name: string): boolean =>

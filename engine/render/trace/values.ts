@@ -9,12 +9,15 @@ import {
   fieldOf,
   type JsonValue,
   locate,
+  type Slot,
   type Source,
+  type TracedLocation,
   tryReadDocuments,
 } from '../../manifest/index.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
 import type { ValueStep } from '../program.ts';
 import type { DecidingActions } from './decided.ts';
+import { follow } from './steps.ts';
 
 /** One values file or `--set` flag (`step`) of a chart. In a list of layers, later ones override earlier ones. */
 export interface ValueLayer {
@@ -23,8 +26,10 @@ export interface ValueLayer {
   readonly path: readonly string[];
 }
 
+export type ValuePlace = { readonly place: DecidingLocation } & Pick<TracedLocation, 'inText'>;
+
 /** The place that sets a value, or the name of a flag, which has no line. */
-export type ValueSetting = { readonly place: DecidingLocation } | { readonly flag: string };
+export type ValueSetting = ValuePlace | { readonly flag: string };
 
 /**
  * Finds the place that sets a value: the last layer that has it. An action such as `toYaml .Values.resources` prints a whole map, and
@@ -46,6 +51,45 @@ export function findSetting(
   return undefined;
 }
 
+/** The place of the nearest parent of a value that the layers have; the last layer counts among equally near ones. */
+export function nearestIn(layers: readonly ValueLayer[], yaml: YamlReader): ValuePlace | undefined {
+  const nearest = byNearness(layers, yaml).find(({ found }) => found.length > 0);
+  const setting = nearest && placeIn(nearest.step, nearest.found, yaml);
+  return setting !== undefined && 'place' in setting ? setting : undefined;
+}
+
+/** The place at which a value is best set: in the layer with its nearest parent, if a fix can write there. */
+export function slotIn(layers: readonly ValueLayer[], yaml: YamlReader): Slot | undefined {
+  for (const { step, path } of byNearness(layers, yaml)) {
+    const slot = step.locate === undefined ? { file: step.name, line: 1, keys: [] } : step.slot;
+    if (slot !== undefined) return { ...slot, keys: [...slot.keys, ...path] };
+  }
+  return undefined;
+}
+
+/** The layers of YAML, each with the part of its path that it has (`found`). */
+const byNearness = (
+  layers: readonly ValueLayer[],
+  yaml: YamlReader,
+): readonly (ValueLayer & { readonly found: readonly string[] })[] =>
+  layers
+    .filter(({ step }) => step.kind === 'yaml')
+    .map((layer) => {
+      const values = readValues(layer.step, yaml)?.document.value ?? null;
+      const steps = layer.path.map((key) => ({ key }));
+      return { ...layer, found: follow(values, steps).at(-1)?.path ?? [] };
+    })
+    .toReversed()
+    .toSorted((a, b) => a.path.length - a.found.length - (b.path.length - b.found.length));
+
+/** The value that each layer has at its path. */
+export const valuesOf = (layers: readonly ValueLayer[], yaml: YamlReader): readonly JsonValue[] =>
+  layers.flatMap(({ step, path }) => {
+    const values = step.kind === 'yaml' ? readValues(step, yaml)?.document.value : undefined;
+    const value = path.reduce(fieldOf, values);
+    return value === undefined ? [] : [value];
+  });
+
 /**
  * The place at which one values file or flag sets `path`; undefined if it does not. A step with `locate` is embedded in a GitOps manifest,
  * so its place is there.
@@ -64,6 +108,7 @@ function placeIn(step: ValueStep, path: readonly string[], yaml: YamlReader): Va
   const { line, column } = locate(file.source, file.document, pointerOf(path));
   return {
     place: plainLocation(locateInStep?.(path, { line, column }) ?? { file: step.name, line, column }),
+    ...(step.isReferred && step.slot && { inText: { text: step.slot, line, column } }),
   };
 }
 

@@ -49,6 +49,7 @@ export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, reposit
       path: settings.path,
       root: repository.root,
       ...foreignAt(settings.path, repository),
+      valuesSlot: helm.at('valuesObject').slot(),
       job: {
         release: stated(helm.at('releaseName')) ?? settings.release,
         namespace: stated(helm.at('namespace')) ?? settings.namespace,
@@ -101,13 +102,14 @@ function inlineValues(helm: SpecNode): readonly ValueStep[] {
         name: 'helm.valuesObject',
         text: JSON.stringify(object.object()),
         locate: (keys) => object.locationBelow(keys),
+        slot: object.slot(),
       },
     ];
   const values = helm.at('values');
   const text = values.text();
   const locate: ValueStep['locate'] = (_keys, inText) =>
     inText === undefined ? values.location() : values.locationInText(inText);
-  return text === undefined ? [] : [{ kind: 'yaml', name: 'helm.values', text, locate }];
+  return text === undefined ? [] : [{ kind: 'yaml', name: 'helm.values', text, locate, slot: values.slot() }];
 }
 
 /** Escapes commas as Argo CD does, since Helm reads a comma as the end of an assignment. A list (`{a,b}`) keeps its commas. */
