@@ -32,7 +32,7 @@ export const templatePositionOf = ({
   source === undefined ? undefined : { file: source, line: sourceLine ?? 1, column: sourceColumn ?? 1 };
 
 /** The scheme and host of a URL, or the host of an address for SSH. */
-const HOST = /^(?:[a-z][a-z0-9+.-]*:\/\/[^/]*|[^/\s:.]+\.[^/\s:]+:)/i;
+const HOST = /^(?:[a-z][a-z0-9+.-]*:\/\/[^/]*|[\w@-]+\.[\w@.-]+:)/i;
 
 /** Whether a name is that of fetched content, and not the path of a file. */
 export const isRemoteName = (name: string): boolean => HOST.test(name);

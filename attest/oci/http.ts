@@ -102,7 +102,8 @@ export function exchange(
         ...lengthOf(request),
         ...request.headers,
       },
-      agent: request.agent ?? (proxy === undefined ? false : agentFor(url, timeoutMs + 1)),
+      // The agent only drops its tunnel. It waits longer than the timer below, which names the cause.
+      agent: request.agent ?? (proxy === undefined ? false : agentFor(url, timeoutMs + 250)),
       // Set explicitly, because job images may set NODE_TLS_REJECT_UNAUTHORIZED=0, which would trust anybody on the network path.
       rejectUnauthorized: true,
       ...(proxy === undefined

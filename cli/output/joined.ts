@@ -3,10 +3,11 @@
 import { jsonText } from '../../base/escape/json.ts';
 import { xml } from '../../base/escape/xml.ts';
 import { listAt } from '../../base/json/fields.ts';
+import { parseJson } from '../../base/json/parse.ts';
 
 /** One SARIF log with a run for each environment. */
 export function joinedSarif(logs: readonly string[]): string {
-  const parsed = logs.map((log): unknown => JSON.parse(log));
+  const parsed = logs.map((log): unknown => parseJson(log));
   return `${jsonText({ ...Object(parsed[0]), runs: parsed.flatMap((log) => listAt(log, 'runs')) }, 2)}\n`;
 }
 

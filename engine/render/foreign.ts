@@ -7,14 +7,7 @@ import { EngineError, type Location } from '../error.ts';
 import type { Trace, TracedLocation } from '../manifest/index.ts';
 import { KUSTOMIZATIONS } from './recognise.ts';
 import { realPath, shownPath } from './root.ts';
-import type { Foreign, RenderedStream } from './source.ts';
-
-/** A chart or folder on the disk, which may be fetched. */
-export interface Named {
-  readonly path: string;
-  readonly root: string;
-  readonly foreign?: Foreign;
-}
+import type { Named, RenderedStream } from './source.ts';
 
 /** Replaces the paths of the cache in a text. */
 type Rename = (text: string) => string;

@@ -3,15 +3,10 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { EngineError } from '../error.ts';
-import { type FileSelection, openRootedReader, type RootedReader } from './folder.ts';
-import { type Named, placed } from './foreign.ts';
+import { openRootedReader, type RootedReader } from './folder.ts';
+import { placed } from './foreign.ts';
 import { isBelow } from './root.ts';
-
-/** A file or folder of another repository (`path`, below `root`), which appears at the absolute path `at`. */
-export interface Included extends Named {
-  readonly at: string;
-  readonly artifact: FileSelection;
-}
+import type { Included } from './source.ts';
 
 /** A reader that sees the included folders too. They hide what the repository has at their places. */
 export function withIncluded(own: RootedReader, included: readonly Included[] = []): RootedReader {

@@ -5,7 +5,6 @@ import type { Slot, Source } from '../manifest/index.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import type { PostRendering } from './after/index.ts';
 import type { FileSelection } from './folder.ts';
-import type { Included } from './included.ts';
 import type { HelmJob, KustomizeAfter, KustomizeEdit, RenderFile } from './program.ts';
 import type { FindRemote } from './remote.ts';
 import type { PoolOptions } from './thread.ts';
@@ -37,6 +36,19 @@ export interface Foreign {
   readonly name: string;
   /** The place in the user's files that refers to it. Absent if the command line does. */
   readonly at?: Location;
+}
+
+/** A chart or folder on the disk, which may be fetched. */
+export interface Named {
+  readonly path: string;
+  readonly root: string;
+  readonly foreign?: Foreign;
+}
+
+/** A file or folder of another repository (`path`, below `root`), which appears at the absolute path `at`. */
+export interface Included extends Named {
+  readonly at: string;
+  readonly artifact: FileSelection;
 }
 
 /** A chart (a folder or an archive), with the settings to render it. */

@@ -25,6 +25,9 @@ const FORMS: readonly RegExp[] = [
 
 /** Folders of a chart that Helm reads itself, and folders whose values nobody deploys. */
 const NOT_DEPLOYED = /(?:^|\/)(?:templates|crds|ci|tests?|testdata|fixtures|examples?|samples?|docs?)\//;
+/** Files of other tools. A kustomization needs no `kind`, and has keys such as `resources` that charts have too. */
+const OF_TOOLS =
+  /(?:^|\/)(?:kustomization|helmfile|Chart|requirements|skaffold|fleet|(?:docker-)?compose)\.ya?ml$/;
 const COMMON = /^(?:common|base|shared|globals?|defaults?|all|values)$/i;
 const IN_CHART = /^values[-_.]([^/]+)\.ya?ml$/i;
 
@@ -47,7 +50,7 @@ export function valuesOfCharts(
   const found = files.flatMap((file) => {
     const inside = charts.filter((chart) => isBelow(file, chart)).sort((a, b) => b.length - a.length)[0];
     const path = slashed(relative(inside ?? folder, file));
-    const name = NOT_DEPLOYED.test(path) ? undefined : nameOf(path);
+    const name = NOT_DEPLOYED.test(path) || OF_TOOLS.test(path) ? undefined : nameOf(path);
     if (name === undefined || (inside !== undefined && path.startsWith('charts/'))) return [];
     const isSure =
       inside !== undefined &&

@@ -35,7 +35,8 @@ const given = (command: string, name: string): string[] => {
 
 describe('a flag that needs another', () => {
   const cases = flagsOf.flatMap(({ verb: command, name, flag: { needs } }) =>
-    needs === undefined ? [] : [[command, name, needs] as const],
+    // Without a remote chart, `--version` is refused earlier, as the flag that prints the version.
+    needs === undefined || name === 'version' ? [] : [[command, name, needs] as const],
   );
 
   it.each(cases)('is refused in %s if --%s is given without --%s', async (command, name, needs) => {

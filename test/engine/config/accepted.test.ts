@@ -55,7 +55,11 @@ describe('a file of accepted findings', () => {
     ],
     [
       `${HEAD}environments:\n  eu/1:\n    - ${ENTRY.replace('11-24', '13-24')}\n    - ${ENTRY.replace('11-24', '11-26').replace('a.b', 'c')}\n`,
-      ['ACCEPTED_SHAPE', '5: "2026-13-24" is not a date', '6: 2026-11-26 is in the future'],
+      [
+        'ACCEPTED_SHAPE',
+        '5: "2026-13-24" is not a date: write it as YYYY-MM-DD',
+        '6: 2026-11-26 is in the future',
+      ],
     ],
   ])('is refused if it is wrong: %j', (text, expected) => {
     expect(refusal(text)).toEqual(expected);

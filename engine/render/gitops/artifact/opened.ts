@@ -2,9 +2,9 @@
 // Opens the folder or chart that a Kustomization or HelmRelease wants from its source, with the files that Flux has there.
 import { posix, resolve } from 'node:path';
 import { fieldOf } from '../../../manifest/index.ts';
-import type { Included } from '../../included.ts';
 import type { ChartSource } from '../../render.ts';
 import { isBelow } from '../../root.ts';
+import type { Included } from '../../source.ts';
 import { foreignAt, type Repository } from '../argo/repository.ts';
 import type { GitOpsContext, Plan } from '../context.ts';
 import { itemsOf, referencedObject } from '../objects.ts';
