@@ -37,23 +37,22 @@ function proposalOf(file: Source, placed: PlacedOperation, reader: YamlReader): 
     0,
     sections.findLastIndex(({ startLine }) => startLine <= slot.line),
   );
-  const value = valueOf(sections[index]);
+  const value = jsonOf(sections[index]);
   if (fieldOf(value, 'sops') !== undefined)
     throw new FixRefusal(`${JSON.stringify(file.name)} is encrypted: change it with sops`);
   const keys = [...keysTo(slot, file, sections[index]), ...slot.keys];
   const end = keys.findIndex((_key, at) => typeof valueAt(value, keys.slice(0, at)) === 'string');
   if (end < 0) return { rule, index, pointer: '', fix: operationsAt(keys, value, placed) };
   const [inner] = reader.read(Buffer.from(String(valueAt(value, keys.slice(0, end)))));
-  if (typeof valueOf(inner) !== 'object')
+  if (typeof jsonOf(inner) !== 'object')
     throw new FixRefusal(
       `${pointerOf(keys.slice(0, end))} of ${JSON.stringify(file.name)} is a text: change it by hand`,
     );
-  const fix = operationsAt(keys.slice(end), valueOf(inner), placed);
+  const fix = operationsAt(keys.slice(end), jsonOf(inner), placed);
   return { rule, index, pointer: '', inText: pointerOf(keys.slice(0, end)), fix };
 }
 
-const valueOf = (section: YamlSection | undefined): JsonValue =>
-  section ? parseJsonBytes(section.json) : {};
+const jsonOf = (section: YamlSection | undefined): JsonValue => (section ? parseJsonBytes(section.json) : {});
 
 const keysTo = ({ line, column }: Slot, file: Source, section: YamlSection | undefined): readonly string[] =>
   column === undefined || section === undefined

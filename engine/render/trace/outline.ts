@@ -104,7 +104,7 @@ export function valueInOutline(
       way[Math.min(written, way.length) - 1]?.line === line &&
       way.every((one, at) => fits(one, steps[at])) &&
       steps.slice(way.length).every(({ name }) => name === undefined);
-    const path = isHere ? valueOf(field, definitions) : undefined;
+    const path = isHere ? valueOfField(field, definitions) : undefined;
     const letters = way.flatMap(({ name = '' }) => literalsOf(name)).join('').length;
     return path === undefined ? [] : [{ path, depth: way.length, letters }];
   });
@@ -127,7 +127,7 @@ function fits({ key, name = '' }: OutlineField, step: TraceStep | undefined): bo
 }
 
 /** Among several values, the one that is named like the field counts. */
-function valueOf(
+function valueOfField(
   { key, actions, condition, hasFields }: OutlineField,
   definitions: Definitions,
 ): ContextPath | undefined {
