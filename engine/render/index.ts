@@ -30,7 +30,5 @@ export {
   type Renderer,
   type RendererOptions,
 } from './render.ts';
-export { rootOf } from './root.ts';
 export { refuseUnstable, withUnstable } from './stable.ts';
-export type { TemplateBatch, TemplateResult } from './template.ts';
 export { BESIDE, undelivered } from './unseen/index.ts';

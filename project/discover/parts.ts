@@ -8,7 +8,7 @@ import type { EvaluatedObjects } from './documents.ts';
  * Counts each rendering, each file with objects, each part that was not checked, and each part with an error. A rendering that lacks
  * something counts once, as not checked.
  */
-export function partsOf({ inputs, all, unread }: EvaluatedObjects): Parts {
+function partsOf({ inputs, all, unread }: EvaluatedObjects): Parts {
   const failed = unread.flatMap(failedParts);
   const unchecked = mergedParts([...(inputs.unchecked ?? []), ...failed]);
   const names = new Set(unchecked.map(({ part }) => part));
