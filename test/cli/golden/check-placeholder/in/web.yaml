@@ -1,0 +1,7 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: ${SERVICE_NAME}
+spec:
+  ports:
+    - port: $PORT
