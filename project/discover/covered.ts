@@ -29,10 +29,15 @@ export function coveredBy(
   if (plan.kind === 'chart') return [top];
   const files = filesOf(source);
   const components = (plan.source.edit?.components ?? []).map((one) => resolve(top, one));
-  const ofComponents = [
-    ...components,
-    ...[...files].filter((file) => components.some((one) => isAtOrBelow(file, one))),
-  ];
+  // No overlay adds these components, so the search took their files as manifests, and their Kustomize folders as overlays.
+  const isOfComponent = ({ folder, rendered }: Direct): boolean =>
+    components.some((one) => isAtOrBelow(resolve(folder), one)) &&
+    [...files].some((file) => isAtOrBelow(file, resolve(folder))) &&
+    rendered.every((one) => [...filesOf(one.source)].every((file) => files.has(file)));
+  const ofComponents =
+    components.length === 0
+      ? []
+      : [...components, ...files, ...direct.filter(isOfComponent).map(({ folder }) => resolve(folder))];
   if (plan.source.edit?.generate !== true || isKustomized(top)) return [top, ...ofComponents];
   // An overlay that cannot be built by itself may need what only Flux allows, such as files outside its folder.
   const isCovered = ({ folder, rendered, refusals }: Direct): boolean =>
@@ -42,7 +47,7 @@ export function coveredBy(
       (refusals.length > 0 &&
         isKustomized(folder) &&
         [...files].some((file) => isAtOrBelow(file, resolve(folder)))));
-  return [top, ...components, ...files, ...direct.filter(isCovered).map(({ folder }) => resolve(folder))];
+  return [top, ...ofComponents, ...files, ...direct.filter(isCovered).map(({ folder }) => resolve(folder))];
 }
 
 const filesOf = ({ origins = [] }: RenderedStream['source']): ReadonlySet<string> =>

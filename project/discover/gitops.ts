@@ -33,7 +33,7 @@ import {
   uncheckedOf,
 } from './outcome.ts';
 import { type Direct, delivered, named, type RenderingContext, refusalOf } from './rendering.ts';
-import { outermost, type Place, pathsOf } from './roots.ts';
+import { appliedBy, outermost, type Place, pathsOf } from './roots.ts';
 import { betterApis } from './served.ts';
 import { tracedThrough } from './trace_through.ts';
 
@@ -114,7 +114,7 @@ export async function renderSources(
     streams.flatMap((stream) => sourcesIn(stream, work));
   const holders = places.filter((place) => sourcesAt(place).length > 0);
   for (let left = holders; left.length > 0; ) {
-    const roots = outermost(left, (place) => sourcesAt(place).flatMap((one) => pathsOf(one, by.root)));
+    const roots = outermost(left, (place) => sourcesAt(place).flatMap((one) => appliedBy(one, by.root)));
     await renderRounds(
       roots.flatMap((place) => enter(place, work)),
       work,

@@ -37,9 +37,6 @@ export function layoutOf(files: readonly string[], reader: YamlReader): Layout {
   const rendered = new Set([...reached].flatMap((folder) => usesOf(kustomized.get(folder))));
   // `parts` are the patches, values and generator inputs of a kustomization, as opposed to its resources.
   const parts = new Set([...kustomized.values()].flatMap((one) => one.parts));
-  // A component means something only in the overlay or Flux Kustomization that adds it, and so do the files that it lists.
-  for (const folder of ofComponents(kustomized))
-    for (const path of usesOf(kustomized.get(folder))) parts.add(path);
   const inflated = new Set([...reached].flatMap((folder) => kustomized.get(folder)?.charts ?? []));
   return {
     charts: charts.filter((chart) => !inflated.has(chart)),
@@ -55,25 +52,21 @@ export function layoutOf(files: readonly string[], reader: YamlReader): Layout {
 const usesOf = (one: Kustomization | undefined): readonly string[] =>
   one === undefined ? [] : [...one.resources, ...one.parts];
 
-/** The folders that no other one uses. One folder of each cycle is included, so that rendering it reports the cycle. */
+/**
+ * The folders that no other one uses, and those that only a component uses which no overlay adds. One folder of each cycle is included, so
+ * that rendering it reports the cycle.
+ */
 function outermostOf(kustomized: ReadonlyMap<string, Kustomization>): readonly string[] {
-  const used = new Set(
-    [...kustomized].flatMap(([folder, { resources }]) => resources.filter((path) => path !== folder)),
-  );
-  const whole = [...kustomized].filter(([, { isComponent }]) => !isComponent).map(([folder]) => folder);
+  const usedBy = (users: readonly (readonly [string, Kustomization])[]): ReadonlySet<string> =>
+    new Set(users.flatMap(([folder, { resources }]) => resources.filter((path) => path !== folder)));
+  const wholes = [...kustomized].filter(([, { isComponent }]) => !isComponent);
+  const [used, bases] = [usedBy([...kustomized]), usedBy(wholes)];
+  const whole = wholes.map(([folder]) => folder);
   const overlays = whole.filter((folder) => !used.has(folder));
-  const added = ofComponents(kustomized);
-  for (const folder of whole.filter((one) => !added.has(one)))
+  for (const folder of [...whole.filter((one) => used.has(one) && !bases.has(one)), ...whole])
     if (!reachedFrom(overlays, kustomized).has(folder)) overlays.push(folder);
   return overlays;
 }
-
-/** The folders of components, and the Kustomize folders that they use. */
-const ofComponents = (kustomized: ReadonlyMap<string, Kustomization>): ReadonlySet<string> =>
-  reachedFrom(
-    [...kustomized].filter(([, { isComponent }]) => isComponent).map(([folder]) => folder),
-    kustomized,
-  );
 
 /** The Kustomize folders that are built with the overlays. */
 function reachedFrom(

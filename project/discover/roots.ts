@@ -24,6 +24,14 @@ export function pathsOf({ value }: Document, root: string): readonly string[] {
     .map((path) => resolve(root, path.replace(/^\/+/, '')));
 }
 
+/** The same folders, with the components that a Flux Kustomization adds. */
+export function appliedBy(document: Document, root: string): readonly string[] {
+  const paths = pathsOf(document, root);
+  const listed = fieldOf(fieldOf(document.value, 'spec'), 'components');
+  const components = Array.isArray(listed) ? listed.filter((one) => typeof one === 'string') : [];
+  return [...paths, ...components.map((one) => resolve(paths[0] ?? root, one))];
+}
+
 /** The places that no source in another place points to. If they all point to each other, the first one. */
 export function outermost(
   places: readonly Place[],

@@ -79,7 +79,7 @@ describe('check without a path', () => {
     const { exit, out } = await check();
     expect(exit).toBe(3);
     expect(out).toContain('b.yaml:2:7: error: ');
-    expect(out).toContain('no decision: 0 failures, 0 warnings, 1 error in 1 object');
+    expect(out).toContain('no decision: 1 of 2 parts checked, 0 failures, 0 warnings, 1 error in 1 object');
   });
 
   it('is an error in a folder without objects', async () => {
@@ -97,12 +97,30 @@ const chart = (folder: string, name: string): void => {
 describe('a manifest that somebody could apply', () => {
   beforeEach(() => put('rule.rego', RULE));
 
-  it('is evaluated beside a kustomization, but not in a component that nothing uses', async () => {
+  it('is evaluated beside a kustomization, and in a component that no overlay uses', async () => {
     put('k/kustomization.yaml', 'resources: [a.yaml]\ncommonAnnotations: {about: c.yaml}\n');
     for (const name of ['a', 'b', 'c']) put(`k/${name}.yaml`, namespace(name));
     put('part/kustomization.yaml', 'kind: Component\nresources: [d.yaml]\npatches: [{path: patch.yaml}]\n');
     for (const name of ['d', 'patch']) put(`part/${name}.yaml`, namespace(name));
-    expect(await evaluated()).toEqual(['a', 'b', 'c']);
+    expect(await evaluated()).toEqual(['a', 'b', 'c', 'd']);
+  });
+
+  it('is evaluated in a folder that a component lists: by itself, or as Flux adds it', async () => {
+    put('k/kustomization.yaml', 'resources: [a.yaml]\n');
+    put('k/a.yaml', namespace('a'));
+    put('part/kustomization.yaml', 'kind: Component\nresources: [b.yaml, more]\n');
+    put('part/b.yaml', namespace(`"b\${END}"`));
+    put('part/more/kustomization.yaml', 'resources: [../base]\n');
+    put('part/base/kustomization.yaml', 'resources: [c.yaml]\n');
+    put('part/base/c.yaml', namespace('c'));
+    expect(await evaluated()).toEqual(['a', `b\${END}`, 'c']);
+    const spec =
+      'path: k, components: [../part], sourceRef: {kind: GitRepository, name: flux-system}, postBuild: {substitute: {END: x}}';
+    put(
+      'sync.yaml',
+      `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: sync}\nspec: {${spec}}\n`,
+    );
+    expect(await evaluated()).toEqual(['a', 'bx', 'c', 'sync']);
   });
 
   it('is evaluated in the folder of a chart, except where it is a template', async () => {
@@ -111,7 +129,12 @@ describe('a manifest that somebody could apply', () => {
     put('c/files/b.yaml', namespace('{{ .Values.name }}'));
     put('c/files/d.yaml', `# {{ braces }} in a comment\n${namespace('braces')}`);
     put('c/values-live.yaml', 'name: live\n');
-    expect(await evaluated()).toEqual(['braces', 'ci', 'live', 'standard']);
+    expect(await evaluated()).toEqual([
+      'braces',
+      'ci',
+      'live',
+      "standard (only with the chart's default values)",
+    ]);
   });
 
   it('is evaluated in a hidden folder that an Application names', async () => {
