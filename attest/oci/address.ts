@@ -22,6 +22,8 @@ export interface NetworkRules {
    * `privateHosts`.
    */
   readonly isForFiles?: true;
+  /** The time in which a host must accept a connection, also through a proxy. Default: the limit of the whole request. */
+  readonly connectMs?: number;
   /** Ends running requests and prevents new ones. */
   readonly signal?: AbortSignal;
   /** Finds the addresses of a name before a proxy is asked for it. Default: the name service of this machine. */

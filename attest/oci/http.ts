@@ -58,6 +58,7 @@ export function send(request: HttpRequest, stated: NetworkRules): Promise<HttpRe
   const connection = {
     lookup: checkedLookup(host, rules),
     signal: rules.signal,
+    connectMs: rules.connectMs,
     ...trustedCertificates(url.host, rules),
     ...rules.clients?.get(url.host),
   };
@@ -76,6 +77,8 @@ export interface ConnectionOptions {
   readonly cert?: string;
   readonly key?: string;
   readonly signal?: AbortSignal | undefined;
+  /** The time for connecting, which includes the tunnel of a proxy and the TLS handshake. */
+  readonly connectMs?: number | undefined;
   /** Finds the addresses for a direct connection. */
   readonly lookup?: LookupFunction;
   /** If true, no proxy is used. */
@@ -89,7 +92,7 @@ export interface ConnectionOptions {
  */
 export function exchange(
   request: HttpRequest,
-  { isDirect, signal, ...connection }: ConnectionOptions = {},
+  { isDirect, signal, connectMs = Infinity, ...connection }: ConnectionOptions = {},
 ): Promise<HttpResponse> {
   const { url, timeoutMs } = request;
   return new Promise((fulfil, reject) => {
@@ -120,9 +123,16 @@ export function exchange(
         : requestHttp(url, options, onResponse);
     // A request that waits for a proxy has no socket yet and reports nothing, so both limits reject by themselves.
     const timer = setTimeout(() => fail(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
+    const opening =
+      connectMs < timeoutMs
+        ? setTimeout(() => fail(new Error(`no answer within ${connectMs} ms`)), connectMs)
+        : undefined;
+    // A request is written only once its connection stands.
+    sent.on('finish', () => clearTimeout(opening));
     const abort = (): void => fail(ABORTED);
     const end = (): void => {
       clearTimeout(timer);
+      clearTimeout(opening);
       signal?.removeEventListener('abort', abort);
     };
     const fail = (cause: unknown): void => {

@@ -8,5 +8,6 @@
 // - remotes.ts answers from the lock file and the cache (cache.ts, tree.ts). pins.ts names the entries of the lock file.
 // - download/ has all network code, and is loaded with the first download. all.ts chooses between chart.ts (with chart_index.ts),
 //   registry.ts, git.ts (with git_address.ts and git_program.ts) and web.ts. helm.ts reads Helm's settings, and versions.ts its ranges.
+//   silence.ts gives up on hosts that do not answer.
 export { isCacheOf } from './cache.ts';
 export { openRemotes, type RemoteOptions, type Remotes } from './remotes.ts';

@@ -39,7 +39,7 @@ export interface Remotes {
   missing(): readonly Remote[];
   /** Downloads all of `missing()`, in parallel. A failure is kept, and `find` throws it. */
   download(onProgress: (done: number, total: number, name: string) => void): Promise<void>;
-  /** Warns of the ranges and moving refs among the remotes that were found. */
+  /** Warns of a network that does not answer, and of the ranges and moving refs among the remotes that were found. */
   warnings(): readonly string[];
   /**
    * Writes the new pins, unless nothing has changed. A changed pin counts as added. `prune` removes the pins that nobody asked for.
@@ -64,6 +64,7 @@ export function openRemotes(options: RemoteOptions): Remotes {
   const { lock, isSigned = false, update = false } = options;
   const cache = remoteCache(options.host);
   const requests = new Map<string, Request>();
+  const ofNetwork: string[] = [];
   let pins: ReadonlyMap<string, RemotePin> | undefined;
   let downloader: import('./download/all.ts').Downloader | undefined;
 
@@ -98,26 +99,33 @@ export function openRemotes(options: RemoteOptions): Remotes {
       const wanted = open();
       if (wanted.length === 0) return;
       const { openDownloader } = await import('./download/all.ts');
-      const download = downloader ?? openDownloader(options, cache);
+      const download = downloader ?? openDownloader(options, cache, (text) => ofNetwork.push(text));
       downloader = download;
+      const settle = async (request: Request): Promise<void> => {
+        const result = await download(request);
+        if ('code' in result) request.failure = result;
+        else {
+          request.pin = result;
+          request.fetched = copyOf(request.remote, result);
+          if (request.fetched === undefined) request.failure = lost(request.remote);
+        }
+      };
+      // Flux asks for a chart as an artifact, and other tools as a chart. Each has its own pin, but people see one remote.
+      const byAddress = Map.groupBy(wanted, ({ remote }) => addressOf(remote));
       let done = 0;
       await Promise.all(
-        wanted.map(async (request) => {
-          const result = await download(request);
-          if ('code' in result) request.failure = result;
-          else {
-            request.pin = result;
-            request.fetched = copyOf(request.remote, result);
-            if (request.fetched === undefined) request.failure = lost(request.remote);
-          }
-          onProgress(++done, wanted.length, addressOf(request.remote));
+        [...byAddress].map(async ([address, same]) => {
+          await Promise.all(same.map(settle));
+          onProgress(++done, byAddress.size, address);
         }),
       );
     },
     warnings: () =>
-      movingWarnings(
-        [...requests.values()].flatMap(({ remote, pin, fetched }) =>
-          pin && fetched ? [[remote, pin] as const] : [],
+      ofNetwork.concat(
+        movingWarnings(
+          [...requests.values()].flatMap(({ remote, pin, fetched }) =>
+            pin && fetched ? [[remote, pin] as const] : [],
+          ),
         ),
       ),
     saveLock: ({ prune }) => (isSigned ? { added: 0, removed: 0 } : savePins(lock, requests, prune)),

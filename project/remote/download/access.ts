@@ -20,8 +20,10 @@ export interface Access {
   readonly indexes: Map<string, Promise<string>>;
 }
 
+const CONNECT_MS = 15_000;
+
 export const openAccess = (settings: RegistrySettings): Access => ({
-  rules: { ...registryRules(settings), isForFiles: true },
+  rules: { ...registryRules(settings), isForFiles: true, connectMs: CONNECT_MS },
   host: settings.host,
   indexes: new Map(),
 });

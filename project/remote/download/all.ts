@@ -6,10 +6,12 @@ import type { RemotePin } from '../../../engine/policy/release/index.ts';
 import { addressOf, type Remote } from '../../../engine/render/remote.ts';
 import type { RegistrySettings } from '../../bundles/registry.ts';
 import { store } from '../cache.ts';
+import { isMoving } from '../pins.ts';
 import { type Access, type Download, failed, MovedError, openAccess } from './access.ts';
 import { downloadChart } from './chart.ts';
 import { downloadRepository } from './git.ts';
 import { downloadArtifact } from './registry.ts';
+import { unlessSilent } from './silence.ts';
 import { downloadFile } from './web.ts';
 
 interface Wanted {
@@ -27,14 +29,23 @@ export type Downloader = (wanted: Wanted) => Promise<RemotePin | DownloadFailure
 const PARALLEL = 8;
 
 /** Makes a downloader. It reads the index of each chart repository once. */
-export function openDownloader(settings: RegistrySettings, cache: string | undefined): Downloader {
+export function openDownloader(
+  settings: RegistrySettings,
+  cache: string | undefined,
+  warn: (text: string) => void,
+): Downloader {
   const limited = atMost(PARALLEL);
+  const guarded = unlessSilent(warn);
   let access: Access | undefined;
 
   async function pinned({ remote, pin, isOutdated }: Wanted): Promise<RemotePin> {
     if (cache === undefined) throw failed('there is no folder for the cache', CACHE_HINT);
     access ??= openAccess(settings);
-    const { content, ...resolved } = await download(remote, isOutdated ? undefined : pin, access);
+    const { content, ...resolved } = await download(
+      remote,
+      pin && !isOutdated ? followed(remote, pin) : undefined,
+      access,
+    );
     const found = { ...resolved, ...store(cache, remote, content) };
     // A range may resolve to another version of a chart, but a version never gets other content.
     const isBound = !isOutdated || (remote.kind === 'chart' && found.version === pin?.version);
@@ -44,9 +55,15 @@ export function openDownloader(settings: RegistrySettings, cache: string | undef
   }
 
   return (wanted) =>
-    limited(() => withProxies(settings.host.env, () => pinned(wanted))).catch((error: unknown) =>
-      failureOf(wanted.remote, error),
-    );
+    limited(() =>
+      guarded(addressOf(wanted.remote), () => withProxies(settings.host.env, () => pinned(wanted))),
+    ).catch((error: unknown) => failureOf(wanted.remote, error));
+}
+
+/** The part of a pin that a download follows. An exact version is resolved again, because the cluster gets what it names now. */
+function followed(remote: Remote, pin: RemotePin): RemotePin {
+  const { version: _version, revision: _revision, ...content } = pin;
+  return isMoving(remote, pin) ? pin : content;
 }
 
 function download(remote: Remote, pin: RemotePin | undefined, access: Access): Promise<Download> {

@@ -45,7 +45,10 @@ export function openOrigin(stated: string, workspace: Workspace, rules: NetworkR
     async run(command, refs) {
       for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
         route ??= await routeTo(address, workspace, rules);
-        const result = await runGit(workspace, [...command, '--', route.address, ...refs], route);
+        const result = await runGit(workspace, [...command, '--', route.address, ...refs], {
+          ...route,
+          answerMs: rules.connectMs,
+        });
         if (route.url === undefined || !/returned error: 30[12378]/.test(result.error ?? '')) return result;
         address = await redirectedFrom(route.url, rules);
         route = undefined;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs the user's `git` on a bare repository in a temporary folder, without prompts, and within limits of time and size.
 import { spawn } from 'node:child_process';
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import { orUndefined } from '../../../base/error.ts';
@@ -26,6 +26,8 @@ export interface GitSettings {
   readonly config?: readonly string[];
   readonly env?: Variables;
   readonly input?: string;
+  /** The time in which the server must send its first packet. Git has no such limit of its own. */
+  readonly answerMs?: number | undefined;
 }
 
 /** The result of a command. `error` is the reason that Git gave, if it failed. */
@@ -74,7 +76,11 @@ export function runGit(
   if (signal.aborted) return Promise.reject(late);
   const all = [...[...CONFIG, ...(settings.config ?? [])].flatMap((each) => ['-c', each]), ...args];
   const kept = Object.fromEntries(Object.entries(env).filter(([name]) => !DROPPED.test(name)));
-  const options = { cwd: folder, env: { ...kept, ...QUIET, GIT_DIR: folder, ...settings.env } };
+  const { answerMs } = settings;
+  const packets = join(folder, 'packets.log');
+  rmSync(packets, { force: true });
+  const traced = answerMs === undefined ? {} : { GIT_TRACE_PACKET: packets };
+  const options = { cwd: folder, env: { ...kept, ...QUIET, GIT_DIR: folder, ...traced, ...settings.env } };
   const child =
     platform() === 'win32'
       ? spawn('git', all, options)
@@ -89,6 +95,11 @@ export function runGit(
   const onAbort = (): void => reject(late);
   const checkSize = (): void => void (downloadedBytes(folder) > maxBytes && reject(large));
   const timer = setInterval(checkSize, 250);
+  const checkAnswer = (): void => {
+    if (!orUndefined(() => statSync(packets).size))
+      reject(failed(`Git got no answer within ${answerMs} ms`, 'check the network'));
+  };
+  const opening = answerMs === undefined ? undefined : setTimeout(checkAnswer, answerMs);
   signal.addEventListener('abort', onAbort);
   child.stdout.on('data', (chunk: Buffer) => {
     size += chunk.length;
@@ -108,6 +119,7 @@ export function runGit(
   });
   return promise.finally(() => {
     clearInterval(timer);
+    clearTimeout(opening);
     signal.removeEventListener('abort', onAbort);
     child.stdio[3]?.destroy();
     child.kill();
