@@ -6,14 +6,21 @@ import type { Location } from '../error.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import { postRender } from './after/index.ts';
 import { refuseAliasBomb } from './aliases.ts';
-import { uncheckedOf, withDependencies } from './dependencies/index.ts';
+import {
+  type Dependency,
+  filesOfChart,
+  uncheckedOf,
+  withAdded,
+  withDependencies,
+} from './dependencies/index.ts';
 import { listOf } from './dependencies/list.ts';
 import { firstEncodingError } from './failure/blame.ts';
 import { renderFailure, type ToUserPath, withMissingChartsHint } from './failure/tool.ts';
 import { valuesError } from './failure/values.ts';
 import { openRootedReader, unpacked } from './folder.ts';
 import { withIncluded } from './included.ts';
-import type { HelmJob, RenderFile, RenderRequest } from './program.ts';
+import { despiteLacks } from './lacking.ts';
+import type { HelmJob, RenderFile } from './program.ts';
 import { findNothing } from './remote.ts';
 import { type RenderTools, renderAndCompare, type SourceRendering, sendRequest } from './run.ts';
 import type { ChartSource, RenderedStream } from './source.ts';
@@ -32,10 +39,15 @@ export async function prepareChart(
   { options, thread }: RenderTools,
 ): Promise<SourceRendering> {
   const reader = withIncluded(openRootedReader(chart.root, chart.artifact), chart.included);
-  const isArchive = reader.kindOf(chart.path) === 'file';
-  const own = isArchive ? [] : reader.folder(chart.path);
-  const { parts, gaps } = isArchive
-    ? { parts: [{ path: basename(chart.path), bytes: reader.file(chart.path) }], gaps: [] }
+  const { added = [] } = chart;
+  const isArchive = reader.kindOf(chart.path) === 'file' && added.length === 0;
+  const own = isArchive ? [] : filesOfChart(chart.path, reader);
+  const {
+    parts: complete,
+    gaps,
+    fetched,
+  } = isArchive
+    ? { parts: [{ path: basename(chart.path), bytes: reader.file(chart.path) }], gaps: [], fetched: [] }
     : withDependencies(withDefaults(own, chart.defaults), chart.path, {
         reader,
         yaml: options.yaml,
@@ -43,6 +55,7 @@ export async function prepareChart(
         mayLack: chart.mayLack === true,
         at: chart.foreign?.at,
       });
+  const parts = withAdded(complete, added, { yaml: options.yaml, find: options.find ?? findNothing });
   const files = unpacked(parts, isArchive);
   const helm: HelmJob = { ...chart.job, ...(isArchive ? { archive: true } : {}) };
   const nameOf = nameInChart(chart.path);
@@ -52,20 +65,35 @@ export async function prepareChart(
     refuseAliasBomb({ name, bytes: Buffer.from(text) }, options.yaml);
   // The sandbox has no file system. Helm lists the files of `--set-file` in `wanted`, and gets them with the next request.
   const given: RenderFile[] = [];
-  const request = (): RenderRequest => ({ parts: [...parts, ...given], helm });
-  const first = await sendRequest(thread, request(), options.now);
+  const send = (sent: readonly RenderFile[], job: HelmJob, now = options.now) =>
+    sendRequest(thread, { parts: [...sent, ...given], helm: job }, now);
+  const first = await send(parts, helm);
   if (chart.readGiven !== undefined)
     for (const path of first.wanted) given.push({ path, bytes: chart.readGiven(path), given: true });
-  const withCrds = () =>
-    sendRequest(thread, { ...request(), helm: { ...helm, onlyCrds: true } }, options.now);
+  const folder = asFolder(files, isArchive);
+  const fetchedAt = fetchedIn(chart, fetched);
+  const response = given.length === 0 ? first : await send(parts, helm);
+  const plain = { parts, helm, response, warnings: [], leftOut: [] };
+  const last =
+    response.error === undefined || (chart.foreign === undefined && fetched.length === 0)
+      ? plain
+      : await despiteLacks(plain, {
+          ...{ folder: folder.parts, fetchedAt, send, mayLack: chart.mayLack === true },
+          own: chart.foreign === undefined ? unpacked(own, false) : [],
+        });
+  const withCrds = () => send(parts, { ...helm, onlyCrds: true });
   // Helm would create the objects in `crds/` although they are not checked, so only CustomResourceDefinitions may be there.
   if (helm.includeCrds === undefined)
-    await refuseInCrds(files, withCrds, { path: chart.path, nameOf, yaml: options.yaml });
+    await refuseInCrds(files, withCrds, {
+      path: chart.path,
+      nameOf,
+      yaml: options.yaml,
+      isFetched: chart.foreign !== undefined,
+    });
   const { after } = chart;
-  const folder = asFolder(files, isArchive);
   const trace = traceChart({
     path: chart.path,
-    ...folder,
+    parts: last.leftOut.length > 0 ? last.parts : folder.parts,
     packed: chart.foreign === undefined ? [...folder.packed, ...addedTo(folder.parts, chart.path)] : [''],
     entryOf: (subchart) => entryOf(subchart, chart, own, options.yaml),
     valuesSlot: chart.valuesSlot,
@@ -76,7 +104,7 @@ export async function prepareChart(
     yaml: options.yaml,
     render: (mark) =>
       thread.later((again) => {
-        const { archive: _, ...job } = helm;
+        const { archive: _, ...job } = last.helm;
         const traced = { ...job, includeCrds: false, skipSchema: true, onlySuffix: MARKED_SUFFIX };
         return sendRequest(again, { parts: [...mark(), ...given], helm: traced }, options.now);
       }),
@@ -85,7 +113,7 @@ export async function prepareChart(
     path: chart.path,
     values: helm.values.filter(({ kind }) => kind === 'yaml').map(({ name }) => name),
     nameOf,
-    unseen: unseenInChart(files, isArchive ? [] : parts),
+    unseen: [...unseenInChart(files, isArchive ? [] : parts), ...last.warnings],
     failure: (message) =>
       (message.startsWith('missing in charts/')
         ? gaps.find(({ probe }) => probe === undefined)?.error
@@ -95,13 +123,32 @@ export async function prepareChart(
       withMissingChartsHint(renderFailure(chart.path, message, nameOf), [
         ...new Set(gaps.map(({ dependency }) => dependency.name)),
       ]),
-    unchecked: ({ lookups }) => uncheckedOf(chart.path, gaps, lookups),
-    response: given.length === 0 ? first : undefined,
-    render: (now) => sendRequest(thread, request(), now),
+    unchecked: ({ lookups }) => [
+      ...uncheckedOf(chart.path, gaps, lookups),
+      ...last.leftOut.map((one) => ({
+        ...one,
+        part: chart.path,
+        location: chart.foreign?.at ?? { file: join(chart.path, 'Chart.yaml'), line: 1, column: 1 },
+      })),
+    ],
+    response: last.response,
+    render: (now) => send(last.parts, last.helm, now),
+    ...(!chart.refusesRepeatedKeys && { mayRepeatKeys: (named) => fetchedAt(named) !== undefined }),
     finish: after && ((response, by) => postRender(response, after, by)),
     trace,
   };
 }
+
+/** Converts a path of Helm to the one in the chart's folder, if the file is fetched. Helm names a dependency by its alias. */
+const fetchedIn =
+  ({ foreign }: ChartSource, fetched: readonly Dependency[]) =>
+  (named: string): string | undefined => {
+    const steps = named.split('/').slice(1);
+    const dependencyAt = (at: number): Dependency | undefined =>
+      fetched.find(({ alias }) => steps[at - 1] === 'charts' && steps[at] === alias);
+    if (foreign === undefined && !steps.some((_, at) => dependencyAt(at))) return undefined;
+    return steps.map((step, at) => dependencyAt(at)?.name ?? step).join('/');
+  };
 
 /** The folders of subcharts that the chart gets from elsewhere. */
 const addedTo = (parts: readonly RenderFile[], chart: string): readonly string[] =>

@@ -51,6 +51,11 @@ export interface Included extends Named {
   readonly artifact: FileSelection;
 }
 
+/** A chart that becomes a subchart of another one. */
+export interface AddedChart extends Named {
+  readonly alias?: string;
+}
+
 /** A chart (a folder or an archive), with the settings to render it. */
 export interface ChartSource {
   /** The path as the user wrote it. */
@@ -63,6 +68,8 @@ export interface ChartSource {
   readonly valuesSlot?: Slot;
   /** Reads a file that `--set-file` names. */
   readonly readGiven?: (path: string) => Uint8Array;
+  /** The `dependencies` of a helmfile's release. */
+  readonly added?: readonly AddedChart[];
   /** The file that replaces the values.yaml of the chart. */
   readonly defaults?: RenderFile;
   /** The files of other repositories that the controller has too. */
@@ -71,6 +78,8 @@ export interface ChartSource {
   readonly after?: PostRendering;
   /** Selects the files below the root that the controller has. Absent: all files. */
   readonly artifact?: FileSelection;
+  /** Set if the controller refuses a key that a template writes twice, as Flux does. Helm and Argo CD use the last value. */
+  readonly refusesRepeatedKeys?: true;
   /** Set to render a chart although dependencies cannot be had. The result names them in `unchecked`. Absent: they are an error. */
   readonly mayLack?: true;
 }

@@ -15,11 +15,12 @@ import {
   type ReleasePlan,
   textAt,
 } from '../../engine/render/helmfile/index.ts';
-import type { RenderedStream } from '../../engine/render/index.ts';
+import type { ChartSource, RenderedStream } from '../../engine/render/index.ts';
 import { findNothing } from '../../engine/render/remote.ts';
 import { type HelmfileRun, runsOf } from './helmfile_environments.ts';
 import { type Direct, delivered, refusalOf } from './rendering.ts';
 import type { FolderContents } from './search.ts';
+import { betterApis } from './served.ts';
 import { chartJob, type ManifestReadOptions } from './settings.ts';
 
 interface RenderedHelmfiles {
@@ -58,7 +59,7 @@ export async function renderHelmfiles(
   const runs = tops.flatMap((one) => one.runs);
   const names = new Map<string, number>();
   const outcomes = await Promise.all(
-    runs.flatMap((run) => run.listed.map((one) => outcomeOf(one, namesOf(one, run, names), run.context, by))),
+    runs.flatMap((run) => run.listed.map((one) => outcomeOf(one, namesOf(one, run, names), run, by))),
   );
   const used = new Set(read.flatMap((one) => one.runs.flatMap(({ context }) => [...context.used])));
   const covered = new Set(outcomes.flatMap((one) => one.covered ?? []).map((path) => resolve(path)));
@@ -135,7 +136,7 @@ const partsOf = (part: string, gaps: readonly Gap[]): readonly UncheckedPart[] =
 async function outcomeOf(
   listed: Listed,
   names: Names,
-  context: HelmfileContext,
+  { context, isSpare }: HelmfileRun,
   by: ManifestReadOptions,
 ): Promise<Outcome> {
   const { file } = listed;
@@ -158,6 +159,17 @@ async function outcomeOf(
     const at = listed.entry?.at() ?? { file, line: 1, column: 1 };
     const cause = 'release' in listed ? explainedBy(listed.release.gaps, error) : error;
     const refusal = cause instanceof GapError ? asError(cause.gap) : placed(refusalOf(cause), at);
+    if (
+      isSpare &&
+      !isPlanned &&
+      refusal.code === 'RENDER_FAILED' &&
+      refusal.message.includes('no entry for key')
+    ) {
+      context.warnings.add(
+        `${names.part} lacks values in the environment "default", so only its other environments are checked`,
+      );
+      return { covered };
+    }
     // A chart that is not fetched leaves its release not checked. A missing remote base is an error, as in any overlay.
     const isUnfetched = refusal.code === 'RENDER_REMOTE' && !isPlanned;
     if (!by.mayLack || !(cause instanceof GapError || isUnfetched))
@@ -174,11 +186,12 @@ async function outcomeOf(
 }
 
 /** An error in a chart or a values file also names the release, since several may share that file. */
-function forRelease(error: EngineError, { label }: Names, at: Location): EngineError {
+function forRelease(error: EngineError, { label, part }: Names, at: Location): EngineError {
   const { code, message, location = at, problems, hint } = error;
   if (label === '') return error;
   const place = location.file === at.file ? '' : ` at ${at.file}:${at.line}`;
   return new EngineError(code, `${message} (${label}${place})`, {
+    part,
     location,
     problems,
     ...(hint && { hint }),
@@ -193,29 +206,49 @@ const asError = ({ reason, remedy, location }: Gap): EngineError =>
   });
 
 /** A chart may require a value that is not known. A check that signs nothing then gives it a marker. */
-async function renderPlan(
-  plan: ReleasePlan,
-  { renderer, mayLack }: ManifestReadOptions,
-): Promise<RenderedStream> {
+async function renderPlan(plan: ReleasePlan, by: ManifestReadOptions): Promise<RenderedStream> {
   try {
-    if (plan.kind === 'kustomize') return await renderer.kustomize(plan.source);
-    const source = { ...plan.source, ...(mayLack ? { mayLack } : {}) };
-    return await renderer.chart(source).catch((error: unknown) => {
-      if (!mayLack || plan.gaps.length === 0 || refusalOf(error).code !== 'RENDER_FAILED') throw error;
-      return renderer.chart({ ...source, job: { ...source.job, values: plan.marked } });
+    if (plan.kind === 'kustomize') return await by.renderer.kustomize(plan.source);
+    if (!by.mayLack) return await by.renderer.chart(plan.source);
+    const source = { ...plan.source, mayLack: true as const };
+    return await asInstalled(source, by).catch((error: unknown) => {
+      if (plan.gaps.length === 0 || refusalOf(error).code !== 'RENDER_FAILED') throw error;
+      return asInstalled({ ...source, job: { ...source.job, values: plan.marked } }, by);
     });
   } catch (error) {
     throw explainedBy(plan.gaps, error);
   }
 }
 
+const UNVALIDATED = 'values.schema.json refers to an address, so the values were not validated';
+
+/** Renders a chart as `helmfile apply` would, which unlike `helmfile template` asks the cluster for its APIs. */
+async function asInstalled(source: ChartSource, by: ManifestReadOptions): Promise<RenderedStream> {
+  const { job } = source;
+  const withJob = (change: Partial<typeof job>): ChartSource => ({ ...source, job: { ...job, ...change } });
+  const first = await by.renderer.chart(source).catch(refusalOf);
+  if (first instanceof EngineError) {
+    if (job.skipSchema || first.code !== 'RENDER_REMOTE' || !first.message.includes('schema(s)')) throw first;
+    // A schema only refuses values, so the objects are the same without it.
+    const rendered = await asInstalled(withJob({ skipSchema: true }), by);
+    return { ...rendered, warnings: [...rendered.warnings, UNVALIDATED] };
+  }
+  const better = betterApis(first.source, [], job.kubeVersion);
+  const apiVersions = [...(job.apiVersions ?? []), ...better];
+  return better.length === 0 ? first : by.renderer.chart(withJob({ apiVersions }));
+}
+
 function asRelease(
   stream: RenderedStream,
-  { gaps }: ReleasePlan,
+  { gaps, destination }: ReleasePlan,
   { part, label }: Names,
   file: string,
 ): RenderedStream {
   const { source } = delivered(stream, [{ object: label, stream: { name: file, bytes: new Uint8Array() } }]);
   const unchecked = [...partsOf(part, gaps), ...(stream.unchecked ?? []).map((one) => ({ ...one, part }))];
-  return { ...stream, source: { ...source, name: part }, ...(unchecked.length === 0 ? {} : { unchecked }) };
+  return {
+    ...stream,
+    source: { ...source, name: part, destination },
+    ...(unchecked.length === 0 ? {} : { unchecked }),
+  };
 }

@@ -16,6 +16,8 @@ export interface HelmfileRun {
   readonly environment: string;
   readonly listed: readonly Listed[];
   readonly context: HelmfileContext;
+  /** Set for a `default` without values, beside environments that have some. */
+  readonly isSpare?: boolean;
 }
 
 const DEFAULT = 'default';
@@ -100,8 +102,10 @@ function withoutUnusable(run: HelmfileRun, file: string): HelmfileRun {
     one.entry === undefined &&
     one.failure instanceof EngineError &&
     one.failure.code === 'RENDER_FAILED';
-  if (run.context.configured.has(DEFAULT) || !run.listed.some((one) => one.file === file && isUnusable(one)))
-    return run;
+  const { configured } = run.context;
+  if (configured.has(DEFAULT)) return run;
+  if (!run.listed.some((one) => one.file === file && isUnusable(one)))
+    return { ...run, isSpare: configured.size > 0 };
   run.context.warnings.add(
     `${file} fails in the environment "default", so only its other environments are checked`,
   );

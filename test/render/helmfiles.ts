@@ -21,6 +21,7 @@ export const HELMFILE_CASES: readonly HelmfileCase[] = [
   { path: 'environments/helmfile.yaml.gotmpl', environment: 'staging' },
   { path: 'folder/helmfile.d' },
   { path: 'patches/helmfile.yaml' },
+  { path: 'added/helmfile.yaml' },
 ];
 
 /** helmfile prints releases in an order of its own, and packs folders into charts, so the objects are compared and not the text. */

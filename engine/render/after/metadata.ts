@@ -28,6 +28,13 @@ export function withMetadata(value: JsonValue, { labels = {}, annotations = {} }
   };
 }
 
+/** Gives an object a namespace unless it has one. helmfile does so for kinds without namespaces too. */
+export function withNamespace(value: JsonValue, namespace: string): JsonValue {
+  const metadata = fieldOf(value, 'metadata');
+  if (!isObject(value) || !isObject(metadata) || fieldOf(metadata, 'namespace') !== undefined) return value;
+  return { ...value, metadata: { ...metadata, namespace } };
+}
+
 /**
  * Refuses lists whose items lack the common metadata. Flux's kustomize-controller splits every object with `items`, whatever its kind,
  * and then sets the metadata on each item. Kustomize only does so for objects that are a List when it reads them.

@@ -7,7 +7,7 @@ import type { YamlReader } from '../../toolchain/yaml.ts';
 import { refuseBombsIn } from '../aliases.ts';
 import type { RenderResponse } from '../program.ts';
 import { buildPieces, type KustomizeChange } from './build.ts';
-import { type CommonMetadata, withMetadata } from './metadata.ts';
+import { type CommonMetadata, withMetadata, withNamespace } from './metadata.ts';
 import {
   changeEach,
   type Piece,
@@ -22,6 +22,8 @@ import { parseKeepingNumbers } from './print.ts';
 export interface PostRendering {
   /** The post-renderers, in the order in which they run. */
   readonly renderers: readonly KustomizeChange[];
+  /** The namespace for every object that has none, which is set first: helmfile's `forceNamespace`. */
+  readonly namespace?: string;
   /** Labels and annotations for every object, which are set last. */
   readonly metadata?: CommonMetadata;
   /** Whether hooks are changed together with the other objects, separately, or not at all. Undefined: the release does not say. */
@@ -45,7 +47,7 @@ const UNSTATED =
  */
 export async function postRender(
   response: RenderResponse,
-  { renderers, metadata, hooks: strategy, at }: PostRendering,
+  { renderers, namespace, metadata, hooks: strategy, at }: PostRendering,
   { source, yaml, send }: PostProcessingTools,
 ): Promise<RenderResponse> {
   if (isBlank(response)) return response;
@@ -59,7 +61,8 @@ export async function postRender(
   const others = pieces.filter((piece) => !crds.includes(piece) && !hooks.includes(piece));
   const patched: Piece[] = [];
   const postProcess = async (some: readonly Piece[]): Promise<readonly Piece[]> => {
-    let changed = some;
+    let changed =
+      namespace === undefined ? some : changeEach(some, (value) => withNamespace(value, namespace), yaml);
     for (const renderer of renderers) changed = await buildPieces(changed, renderer, { send, at });
     patched.push(...changed);
     return metadata === undefined
@@ -73,7 +76,10 @@ export async function postRender(
         ? [...(await postProcess(others)), ...(await postProcess(hooks))]
         : await postProcess([...others, ...hooks]);
   const result = streamOf([...crds, ...rendered]);
-  const lost = renderers.length === 0 ? [] : missing(documents, { ...source, bytes: result.stream }, yaml);
+  const lost =
+    renderers.length === 0 || namespace !== undefined
+      ? []
+      : missing(documents, { ...source, bytes: result.stream }, yaml);
   const isUnstated = strategy === undefined && hooks.length > 0;
   /** Without a strategy, only some versions of Flux patch hooks. A patched hook is then refused, since its applied form is unknown. */
   const hook =

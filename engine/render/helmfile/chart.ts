@@ -2,7 +2,7 @@
 // Finds the chart of a release: a folder of the repository, or the fetched copy of a chart in a Helm repository, a registry or Git.
 import { dirname, join } from 'node:path';
 import { addressOf, type Remote } from '../remote.ts';
-import type { ChartSource } from '../render.ts';
+import type { AddedChart, ChartSource } from '../source.ts';
 import { filesOf, type HelmfileContext, isAddress, kindAt, pathOf, readPassage } from './context.ts';
 import { type Entry, field, flagAt, listAt, readEntry, refusal, textAt, withText } from './entry.ts';
 import { GapError, gapsIn } from './gaps.ts';
@@ -32,6 +32,19 @@ export function chartOf(release: Release, file: string, context: HelmfileContext
   return fetchedAt(remoteOf(chart, release, file, context), chart, context);
 }
 
+/** The charts of a release's `dependencies`. Each remote is asked for before one fails. Rejects as {@link chartOf} throws */
+export const addedTo = (
+  release: Release,
+  file: string,
+  context: HelmfileContext,
+): Promise<readonly AddedChart[]> =>
+  Promise.all(
+    listAt(release.entry, 'dependencies').map(async (entry) => {
+      const alias = textAt(entry, 'alias');
+      return { ...chartOf({ ...release, entry }, file, context), ...(alias && { alias }) };
+    }),
+  );
+
 /** The local copy of an address. */
 export function fetchedAt(
   { remote, below = '' }: Address,
@@ -60,7 +73,9 @@ function remoteOf(chart: Entry, { entry, state }: Release, file: string, context
   if (isAddress(text)) return addressIn(chart);
   const [alias = '', ...rest] = text.split('/');
   const name = rest.join('/');
-  const repository = listAt(state.spec, 'repositories').findLast((one) => textAt(one, 'name') === alias);
+  const repository = [...state.repositories, ...listAt(state.spec, 'repositories')].findLast(
+    (one) => textAt(one, 'name') === alias,
+  );
   const url = textAt(repository, 'url');
   if (url === undefined || name === '') {
     if (rest.length !== 1 || alias.startsWith('.') || alias === '')

@@ -93,7 +93,11 @@ export function filesOf(entry: Entry, folder: string, context: HelmfileContext):
   const [gap] = gapsBelow(entry, context.markers);
   if (gap !== undefined) throw new GapError(gap);
   if (isAddress(entry.text ?? ''))
-    throw new GapError({ reason: 'a file that it includes is remote', remedy: PIPE, location: entry.at() });
+    throw new GapError({
+      reason: 'a helmfile or secret that it includes is remote',
+      remedy: PIPE,
+      location: entry.at(),
+    });
   const expand = (path: string): readonly string[] => {
     if (!path.includes('*')) return [path];
     const name = path.slice(dirname(path) === '.' ? 0 : dirname(path).length + 1);

@@ -2,10 +2,19 @@
 // Reads the values that the templates of a helmfile see: those of its environment, of its top-level `values`, and of its parent.
 import { resolve } from 'node:path';
 import { EngineError } from '../../error.ts';
-import { filesOf, type HelmfileContext, isOptional, missingFile, pathOf, readPassage } from './context.ts';
+import {
+  filesOf,
+  type HelmfileContext,
+  isAddress,
+  isOptional,
+  missingFile,
+  pathOf,
+  readPassage,
+} from './context.ts';
 import { type Entry, listAt, mapScalars, merge, readEntry, textAt, without, withText } from './entry.ts';
 import { type Gap, SECRET_MARKER, secretsGap } from './gaps.ts';
 import { placesIn } from './lines.ts';
+import { readRemote } from './remote.ts';
 import { readRendered, type Scope } from './templates.ts';
 
 /** Values, with the reasons why any of them may be wrong or missing. */
@@ -26,6 +35,11 @@ export async function withValuesOf(
   for (const item of listAt(holder, 'values')) {
     if (item.fields !== undefined) values = merge(values, item, 'replace');
     if (item.text === undefined) continue;
+    if (isAddress(item.text)) {
+      const remote = readRemote(item, context);
+      if (remote.fields !== undefined) values = merge(values, remote, 'replace');
+      continue;
+    }
     const files = filesOf(item, folder, context);
     if (
       files.length === 0 &&
@@ -57,20 +71,22 @@ export function withSecretsOf(
   const gaps: Gap[] = [];
   for (const item of listAt(environment, 'secrets')) {
     context.markers.set(SECRET_MARKER, secretsGap(item.at()));
-    const found = filesOf(item, folder, context).map((file) => keysOf(file, item, context));
+    const found = filesOf(item, folder, context)
+      .map((file) => keysOf(file, item, context))
+      .map((keys) => keys && mapScalars(keys, (scalar) => withText(scalar, SECRET_MARKER)));
     if (found.length === 0 || found.includes(undefined)) gaps.push(secretsGap(item.at()));
     for (const keys of found) values = keys === undefined ? values : merge(values, keys, 'replace');
   }
   return { values, gaps };
 }
 
-/** Undefined for a file that is encrypted as a whole. */
-function keysOf(file: string, item: Entry, context: HelmfileContext): Entry | undefined {
+/** The content of a file of `secrets`, as it is written. Undefined for a file that is encrypted as a whole. */
+export function keysOf(file: string, item: Entry, context: HelmfileContext): Entry | undefined {
   context.used.add(resolve(file));
   try {
     const passage = readPassage(file, item, context);
     const entry = readEntry(passage.text, placesIn(passage), context.yaml);
-    return entry.fields && mapScalars(without(entry, ['sops']), (scalar) => withText(scalar, SECRET_MARKER));
+    return entry.fields && without(entry, ['sops']);
   } catch (error) {
     if (error instanceof EngineError && /^(?:RENDER|INPUT)_/.test(error.code)) return undefined;
     throw error;

@@ -6,7 +6,8 @@
 // - `releases` lists the releases of a helmfile and of those that it includes. `plan`, `chart`, `folder` and `values` say how to
 //   render one.
 // - `templates` runs the Go templates. `entry` reads YAML with places, and `lines` finds those places in a template.
-// - `gaps` tracks the values that only the deploying job knows.
+// - `gaps` tracks the values that only the deploying job knows, and `hooks` the programs that it runs first.
+// - `remote` reads fetched bases and values.
 
 export { type HelmfileContext, placed } from './context.ts';
 export { textAt } from './entry.ts';

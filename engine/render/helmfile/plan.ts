@@ -6,17 +6,20 @@ import type { KustomizeChange } from '../after/build.ts';
 import { openRootedReader } from '../folder.ts';
 import type { HelmJob, ValueStep } from '../program.ts';
 import type { ChartSource, KustomizeSource } from '../render.ts';
-import { chartOf } from './chart.ts';
+import { addedTo, chartOf } from './chart.ts';
 import type { HelmfileContext } from './context.ts';
 import { field, flagAt, listAt, refusal, textAt, textsAt, withText } from './entry.ts';
 import { folderEdit } from './folder.ts';
 import { type Gap, gapsBelow, PIPE } from './gaps.ts';
+import { hookBefore } from './hooks.ts';
 import type { Release } from './releases.ts';
 import { documentsOf, valuesOf, withoutMarkers, yamlSteps } from './values.ts';
 
 export type ReleasePlan = {
   readonly gaps: readonly Gap[];
   readonly patchFiles: readonly string[];
+  /** The namespace of the release, if the helmfile states it. */
+  readonly destination?: string | undefined;
 } & Rendering;
 
 type Rendering =
@@ -39,16 +42,20 @@ export async function planRelease(
   context: HelmfileContext,
   onChart: (path: string) => void,
 ): Promise<ReleasePlan> {
-  // All three run before one failure is thrown, so that each remote is asked for and each file counts as used.
+  // All of them run before one failure is thrown, so that each remote is asked for and each file counts as used.
   const tasks = [
     (async () => chartOf(release, file, context))(),
     valuesOf(release, context),
     changeOf(release, context),
+    addedTo(release, file, context),
   ] as const;
   await Promise.allSettled(tasks);
   const chart = await tasks[0];
   onChart(chart.path);
   const [values, { change, gaps: ofPatches, patchFiles }] = [await tasks[1], await tasks[2]];
+  const added = await tasks[3];
+  for (const { path } of added) onChart(path);
+  const forced = textAt(release.entry, 'forceNamespace');
   const gaps = [...release.gaps, ...values.gaps, ...ofPatches, ...notRun(release, context)];
   const steps = withoutMarkers(values.steps, context.yaml);
   const reader = openRootedReader(chart.root);
@@ -56,9 +63,14 @@ export async function planRelease(
   if (reader.kindOf(chart.path) === 'folder' && reader.kindOf(join(chart.path, 'Chart.yaml')) === undefined) {
     const namespace = namespaceOf(release);
     const edit = folderEdit(chart, { namespace, steps, patches: change?.patches ?? [] }, context.yaml);
-    if (change?.transformers?.length || steps.some(({ kind }) => kind !== 'yaml'))
+    if (
+      change?.transformers?.length ||
+      added.length > 0 ||
+      forced ||
+      steps.some(({ kind }) => kind !== 'yaml')
+    )
       gaps.push({
-        reason: '"transformers" and "set" are applied only to charts',
+        reason: '"transformers", "set", "dependencies" and "forceNamespace" are applied only to charts',
         remedy: PIPE,
         location: at,
       });
@@ -69,9 +81,24 @@ export async function planRelease(
     job: { ...jobOf(release, context), values: [...steps, ...context.job.values] },
     valuesSlot: { ...at, keys: ['values', '-'] },
     readGiven: (path) => openRootedReader(context.root).file(path),
-    ...(change === undefined ? {} : { after: { renderers: [change], hooks: 'combined', at } }),
+    added,
+    ...((change ?? forced) && {
+      after: {
+        renderers: change ? [change] : [],
+        ...(forced && { namespace: forced }),
+        hooks: 'combined',
+        at,
+      },
+    }),
   };
-  return { kind: 'chart', source, marked: [...values.steps, ...context.job.values], gaps, patchFiles };
+  return {
+    kind: 'chart',
+    source,
+    marked: [...values.steps, ...context.job.values],
+    gaps,
+    patchFiles,
+    destination: namespaceOf(release),
+  };
 }
 
 const namespaceOf = ({ entry, state }: Release): string | undefined =>
@@ -116,21 +143,24 @@ function notRun(release: Release, { markers }: HelmfileContext): readonly Gap[] 
     state: { spec },
   } = release;
   const flag = argumentsOf(release).find((word) => /^(?:-f$|--values|--set|--post-renderer$)/.test(word));
-  const hooks = [...listAt(spec, 'hooks'), ...listAt(entry, 'hooks')];
   const renderer = [field(entry, 'postRenderer'), field(spec, 'helmDefaults', 'postRenderer')].find(
     (one) => one?.text,
   );
   const causes = [
-    [
-      hooks.find((hook) => textsAt(hook, 'events').includes('prepare')),
-      'a hook would run a program that prepares it',
-    ],
+    [hookBefore(entry, spec), 'a hook would run a program that prepares it'],
     [renderer, 'its "postRenderer" is a program'],
-    [listAt(entry, 'dependencies')[0], 'the charts of its "dependencies" are not added'],
-    [textAt(entry, 'forceNamespace') && field(entry, 'forceNamespace'), '"forceNamespace" is not applied'],
     [flag && field(spec, 'helmDefaults'), `the argument ${flag} of "helmDefaults" is not applied`],
   ] as const;
-  const switches = ['name', 'namespace', 'installed', 'installedTemplate', 'kubeVersion', 'apiVersions'];
+  const switches = [
+    'name',
+    'namespace',
+    'forceNamespace',
+    'dependencies',
+    'installed',
+    'installedTemplate',
+    'kubeVersion',
+    'apiVersions',
+  ];
   return [
     ...causes.flatMap(([cause, reason]) => (cause ? [{ reason, remedy: PIPE, location: cause.at() }] : [])),
     ...switches

@@ -16,6 +16,7 @@ import {
 } from './entry.ts';
 import { withValuesOf } from './environment.ts';
 import { type Gap, gapsBelow } from './gaps.ts';
+import { clusterHooks } from './hooks.ts';
 import {
   emptyMap,
   explainedBy,
@@ -41,7 +42,7 @@ export type Listed = { readonly file: string; readonly entry?: Entry } & (
 );
 
 /** How a helmfile is included. */
-interface Inclusion extends Pick<State, 'environment' | 'overrides' | 'gaps'> {
+interface Inclusion extends Pick<State, 'environment' | 'overrides' | 'repositories' | 'gaps'> {
   /** The entry that names the file. */
   readonly entry: Entry;
   /** A release is installed if one of them matches. Empty: all are. */
@@ -59,7 +60,7 @@ export function listReleases(
   const entry = { at: () => ({ file, line: 1, column: 1 }) };
   return listFile(
     file,
-    { entry, environment, overrides: emptyMap(entry), gaps: [], selectors: [], above: [] },
+    { entry, environment, overrides: emptyMap(entry), repositories: [], gaps: [], selectors: [], above: [] },
     context,
   );
 }
@@ -90,7 +91,8 @@ function listFile(file: string, how: Inclusion, context: HelmfileContext): Promi
       }),
     );
     const listed = (await Promise.all([...nested, ...own])).flat();
-    return listed.length === 0 && state.gaps.length > 0 ? [{ file, gaps: state.gaps }] : listed;
+    const gaps = [...(listed.length === 0 ? state.gaps : []), ...clusterHooks(state.spec)];
+    return gaps.length === 0 ? listed : [...listed, { file, gaps }];
   });
 }
 
@@ -137,6 +139,7 @@ async function listNested(
     ...how,
     entry: path,
     overrides: given.values,
+    repositories: [...state.repositories, ...listAt(state.spec, 'repositories')],
     gaps: [...state.gaps, ...given.gaps],
     selectors: isInherited ? how.selectors : textsAt(entry, 'selectors'),
   };

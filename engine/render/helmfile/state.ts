@@ -2,11 +2,12 @@
 // Reads one helmfile for one environment. Its `---` parts are read in order, each with its bases and with the values of the parts before.
 import { dirname, resolve } from 'node:path';
 import { EngineError } from '../../error.ts';
-import { filesOf, type HelmfileContext, noFile, readPassage } from './context.ts';
+import { filesOf, type HelmfileContext, isAddress, noFile, readPassage } from './context.ts';
 import { type Entry, field, listAt, merge, readEntry, refusal, textAt, without } from './entry.ts';
 import { withSecretsOf, withValuesOf } from './environment.ts';
 import { type Gap, GapError, untraced } from './gaps.ts';
 import { documentsIn, type Passage, placesIn } from './lines.ts';
+import { readRemoteBase } from './remote.ts';
 import { isTemplateFile, type Output, runPassage, runTexts, type Scope } from './templates.ts';
 
 /** A helmfile, as far as it is read. */
@@ -19,6 +20,8 @@ export interface State {
   readonly defaults: Entry;
   readonly own: Entry;
   readonly overrides: Entry;
+  /** The repositories of the helmfiles above. helmfile adds them to Helm's own list, where a nested file finds them. */
+  readonly repositories: readonly Entry[];
   /** The gaps that may touch every release. */
   readonly gaps: readonly Gap[];
 }
@@ -44,7 +47,7 @@ export const emptyMap = ({ at }: Entry): Entry => ({ at, fields: new Map() });
 export function readState(
   file: string,
   entry: Entry,
-  given: Pick<State, 'environment' | 'overrides' | 'gaps'>,
+  given: Pick<State, 'environment' | 'overrides' | 'repositories' | 'gaps'>,
   context: HelmfileContext,
 ): Promise<State> {
   const none = emptyMap(entry);
@@ -73,7 +76,10 @@ async function readParts(
 /** A template that fails for lack of unknown values is a gap, and not a fault of the helmfile. */
 export const explainedBy = ([gap]: readonly Gap[], error: unknown): unknown =>
   gap !== undefined && error instanceof EngineError && error.code === 'RENDER_FAILED'
-    ? new GapError({ ...gap, reason: `${gap.reason}, and then ${error.message}` })
+    ? new GapError({
+        ...gap,
+        reason: `${gap.reason}, and then ${[error, ...error.problems.slice(0, 2)].map(({ message }) => message).join(' ')}`,
+      })
     : error;
 
 /** Adds a part with its bases. Their lists are joined, but a list of a later part replaces that of an earlier one. */
@@ -82,6 +88,16 @@ async function withPart(before: State, part: Entry, depth: number, context: Helm
   let layers = emptyMap(part);
   for (const base of listAt(part, 'bases')) {
     if (depth >= NESTING_MAX) throw refusal('the bases include each other without end', base.at());
+    if (isAddress(base.text ?? '')) {
+      state = await withPart(
+        { ...state, spec: emptyMap(base) },
+        readRemoteBase(base, context),
+        depth + 1,
+        context,
+      );
+      layers = layered(layers, state.spec, 'join');
+      continue;
+    }
     const files = filesOf(base, state.folder, context);
     if (files.length === 0) throw noFile(base);
     for (const file of files) {

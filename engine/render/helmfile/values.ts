@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the `values` and `set` of a release into the steps that Helm gets, each with its place in the user's files.
-import { resolve } from 'node:path';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { isObject, type JsonValue } from '../../manifest/index.ts';
 import { YamlError, type YamlReader } from '../../toolchain/yaml.ts';
@@ -17,8 +16,9 @@ import {
   pathOf,
   readPassage,
 } from './context.ts';
-import { type Entry, field, jsonOf, listAt, placeBelow, readEntry, textAt } from './entry.ts';
-import { type Gap, gapsBelow, gapsIn, markersIn, PIPE, secretsGap } from './gaps.ts';
+import { type Entry, field, jsonOf, listAt, placeBelow, readEntry, scalarsOf, textAt } from './entry.ts';
+import { keysOf } from './environment.ts';
+import { type Gap, gapsBelow, gapsIn, markersIn, PIPE, SECRET_MARKER, secretsGap } from './gaps.ts';
 import { placesIn } from './lines.ts';
 import { type Release, releaseScope } from './releases.ts';
 import { isTemplateFile, runIfTemplate } from './templates.ts';
@@ -42,7 +42,7 @@ export async function valuesOf(release: Release, context: HelmfileContext): Prom
     textAt(item, 'value') === undefined && textAt(item, 'file') !== undefined;
   return joined([
     await yamlSteps([...listAt(entry, 'valuesTemplate'), ...listAt(entry, 'values')], release, context),
-    { steps: [], gaps: secrets },
+    ...secrets,
     ...sets.filter((item) => !isOfFile(item)).map((item) => setStep('set', item, context)),
     ...listAt(entry, 'setString').map((item) => setStep('string', item, context)),
     ...sets.filter(isOfFile).map((item) => fileStep(item, state.folder)),
@@ -97,15 +97,32 @@ function mayBeMissing(item: Entry, { entry, state }: Release, context: HelmfileC
   return isOptional(handler, pathOf(item, state.folder), context);
 }
 
-/** The gaps for the `secrets` of a release. Their files are only looked for, and never read. */
-function secretsOf(release: Release, context: HelmfileContext): readonly Gap[] {
-  return listAt(release.entry, 'secrets').flatMap((item) => {
+/** The `secrets` of a release. SOPS leaves the keys of a file readable, so a chart that requires them can get markers. */
+function secretsOf(release: Release, context: HelmfileContext): readonly Steps[] {
+  return listAt(release.entry, 'secrets').flatMap((item): readonly Steps[] => {
     const { text = '' } = item;
-    if (text === '' || isAddress(text) || markersIn(text).length > 0) return [secretsGap(item.at())];
+    const gap = secretsGap(item.at());
+    if (text === '' || isAddress(text) || markersIn(text).length > 0) return [{ steps: [], gaps: [gap] }];
     const files = filesOf(item, release.state.folder, context);
-    for (const file of files) context.used.add(resolve(file));
-    return files.length === 0 && mayBeMissing(item, release, context) ? [] : [secretsGap(item.at())];
+    if (files.length === 0) {
+      const reason = `${gap.reason}: the repository lacks ${JSON.stringify(text)}`;
+      return mayBeMissing(item, release, context) ? [] : [{ steps: [], gaps: [{ ...gap, reason }] }];
+    }
+    const steps = files.flatMap((file): readonly ValueStep[] => {
+      const keys = keysOf(file, item, context);
+      return keys ? [{ kind: 'yaml', name: file, text: JSON.stringify(masked(keys)), locate: item.at }] : [];
+    });
+    return [{ steps, gaps: [gap] }];
   });
+}
+
+/** Values with a marker for each encrypted one. A list with such a value is unknown as a whole. */
+function masked(entry: Entry): JsonValue {
+  if (entry.fields !== undefined)
+    return Object.fromEntries([...entry.fields].map(([key, one]) => [key, masked(one)]));
+  return scalarsOf(entry).some(({ scalar }) => scalar.text?.startsWith('ENC['))
+    ? SECRET_MARKER
+    : jsonOf(entry);
 }
 
 /** A fetched template is not run, because it could read the files of the repository. */

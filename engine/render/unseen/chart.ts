@@ -26,18 +26,20 @@ export const unseenInChart = (
 const upgradeWarnings = (files: readonly ArchiveFile[]): readonly string[] =>
   files
     .filter(
-      (file) =>
-        TEMPLATES.test(file.path) && READS_RELEASE_ACTION.test(Buffer.from(file.bytes).toString('utf8')),
+      (file) => mayPrintObjects(file) && READS_RELEASE_ACTION.test(Buffer.from(file.bytes).toString('utf8')),
     )
     .map(
       (file) =>
         `${file.path} depends on whether the release is installed or upgraded: it was rendered as an installation, and an upgrade may differ`,
     );
 
-/** NOTES.txt holds no objects, so its text may change with each revision. */
+/** NOTES.txt holds no objects, and the `_errors.tpl` of Bitnami's library only ends an upgrade. */
+const mayPrintObjects = ({ path }: ArchiveFile): boolean =>
+  TEMPLATES.test(path) && !/\/(?:NOTES\.txt|common\/templates\/_errors\.tpl)$/.test(path);
+
 const revisionWarnings = (files: readonly ArchiveFile[]): readonly string[] =>
   files
-    .filter(({ path }) => TEMPLATES.test(path) && !path.endsWith('/NOTES.txt'))
+    .filter(mayPrintObjects)
     .filter(({ bytes }) => Buffer.from(bytes).includes('.Release.Revision'))
     .map(
       ({ path }) =>
@@ -70,7 +72,13 @@ export async function refuseInCrds(
     path: chart,
     nameOf,
     yaml,
-  }: { readonly path: string; readonly nameOf: ToUserPath; readonly yaml: YamlReader },
+    isFetched,
+  }: {
+    readonly path: string;
+    readonly nameOf: ToUserPath;
+    readonly yaml: YamlReader;
+    readonly isFetched?: boolean;
+  },
 ): Promise<void> {
   if (!files.some(({ path }) => OWN_CRDS.test(path))) return;
   const whole = await render();
@@ -81,12 +89,29 @@ export async function refuseInCrds(
     lines.slice(line - 1, (whole.origins[at + 1]?.line ?? Infinity) - 1).join('\n');
   for (const [at, origin] of whole.origins.entries()) {
     if (!CRDS.test(origin.path)) continue;
+    // The user cannot correct the YAML of a fetched definition, and only its kind matters here.
+    if (isFetched && hasOnlyDefinitions(textFrom(origin, at))) continue;
     const file = nameOf(origin.path);
     const source = { name: file, bytes: Buffer.from(textFrom(origin, at)) };
     const other = readDocumentsIfAny(source, yaml).find((document) => !isDefinition(document));
     if (other !== undefined) throw notDefined(file, other);
   }
 }
+
+const OF_DEFINITION =
+  /^(?:apiVersion: *(["']?)apiextensions\.k8s\.io\/v1\1|kind: *(["']?)CustomResourceDefinition\2|metadata:|spec:|status:) *$/;
+
+/** Whether the text alone shows the kind: each document begins at the margin, and has only the fields of a definition there. */
+const hasOnlyDefinitions = (text: string): boolean =>
+  text.split(/^--- *$/m).every((document) => {
+    const lines = document.split(/[\n\r\u0085\u2028\u2029]/).filter((line) => !/^ *(?:#|$)/.test(line));
+    const outer = lines.filter((line, at) => at === 0 || !line.startsWith(' '));
+    const has = (key: string): boolean => outer.some((line) => line.startsWith(key));
+    return (
+      lines.length === 0 ||
+      (outer.every((line) => OF_DEFINITION.test(line)) && has('apiVersion') && has('kind'))
+    );
+  });
 
 const notDefined = (file: string, { id }: Document): EngineError =>
   new EngineError(

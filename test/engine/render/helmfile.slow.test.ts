@@ -95,6 +95,17 @@ describe('the environments of a helmfile', () => {
     });
   });
 
+  it('leave out a release that lacks its values only in a bare "default"', async () => {
+    const failing = { ...files, 'a.yaml.gotmpl': 'size: {{ .Values.size }}' };
+    const named = (name: string) => files['helmfile.yaml.gotmpl'].replace('stage', name);
+    expect(await read({ ...failing, 'helmfile.yaml.gotmpl': named('default') })).toEqual({
+      ...CLEAN,
+      values: prod,
+      warnings: [expect.stringContaining('(release a) lacks values in the environment "default"')],
+    });
+    expect((await read(failing)).errors).toEqual([expect.stringContaining('no entry for key "size"')]);
+  });
+
   it('are refused for a record, unless exactly one fits', async () => {
     await expect(read(files, { environment: { name: 'live' }, mayLack: false })).rejects.toMatchObject({
       code: 'RENDER_SOURCE',
@@ -144,6 +155,35 @@ describe('programs and secrets', () => {
       ' (release encoded): its "secrets" are not decrypted (:1)',
       ' (release hook): a hook would run a program that prepares it (:8)',
       ' (release post): its "postRenderer" is a program (:9)',
+    ]);
+  });
+
+  it.each([
+    [
+      'kubectl create namespace a -o yaml | kubectl apply -f - && echo done',
+      ': a hook would run commands that may change the cluster',
+    ],
+    ['kubectl get configmap a > a.yaml', ' (release a): a hook would run a program that prepares it'],
+    ['kubectl apply -f a.yaml; ./write', ' (release a): a hook would run a program that prepares it'],
+  ])(
+    'in a hook of the helmfile leave its releases checked only if they write no file: %s',
+    async (script, said) => {
+      const text = `hooks: [{events: [prepare], command: sh, args: [-c, "${script}"]}]\nreleases:\n${release('a')}`;
+      expect((await read({ 'helmfile.yaml': text })).unchecked).toEqual([
+        `helmfile.yaml${said} (helmfile.yaml:1)`,
+      ]);
+    },
+  );
+
+  it('give a chart the keys of an encrypted file if it requires them, and its plain values', async () => {
+    const { values, unchecked } = await read({
+      'helmfile.yaml': `releases:\n${release('a', 'secrets: [sops.yaml]')}`,
+      'sops.yaml': 'password: ENC[x]\nuser: plain\nsops: {}',
+      'web/templates/need.yaml': '{{ $_ := required "a password" .Values.password }}',
+    });
+    expect([Object.values(values), unchecked.length]).toEqual([
+      [{ password: 'unknown-00000000', user: 'plain' }],
+      1,
     ]);
   });
 
@@ -231,9 +271,72 @@ describe('a remote chart', () => {
     expect([unchecked.length, errors]).toEqual([4, []]);
   });
 
+  it('may be in a repository that the helmfile above lists', async () => {
+    const { unchecked } = await read({
+      'helmfile.yaml': 'repositories: [{name: web, url: "https://charts.example"}]\nhelmfiles: [more.yaml]',
+      'more.yaml': 'releases: [{name: a, chart: web/a}]',
+    });
+    expect(unchecked).toEqual([expect.stringContaining('"https://charts.example/a')]);
+  });
+
   it('is an error for a record until it is fetched', async () => {
     await expect(read(files, { mayLack: false })).rejects.toMatchObject({ code: 'RENDER_REMOTE' });
   });
+});
+
+describe('a remote base', () => {
+  const withBase = (text: string) => {
+    const root = folderOf({ 'base.yaml': text });
+    const helmfile = `bases: ["https://files.example/base.yaml"]\n---\nreleases:\n${release('a', 'values: [{size: "{{ .Values.size }}"}]')}`;
+    return read(
+      { 'helmfile.yaml.gotmpl': helmfile },
+      { find: () => ({ path: join(root, 'base.yaml'), root, name: 'base', digest: '' }) },
+    );
+  };
+
+  it('gives its settings and values', async () => {
+    expect(await withBase('environments: {default: {values: [{size: large}]}}')).toEqual({
+      ...CLEAN,
+      values: { 'helmfile.yaml.gotmpl (release a)': { size: 'large' } },
+    });
+  });
+
+  it.each([
+    ['values: [{size: "{{ readFile `a` }}"}]', 'has templates'],
+    ['commonLabels: {a: "\\x7b\\x7b readFile `a` }}"}', 'has templates'],
+    ['environments: {default: {values: [web/Chart.yaml]}}', 'names further files'],
+    ['releases: [{name: b, chart: ./web}]', 'has "releases"'],
+  ])('cannot read the repository: %s', async (text, why) => {
+    expect((await withBase(text)).unchecked).toEqual([
+      `helmfile.yaml.gotmpl: a remote file that it includes ${why} (helmfile.yaml.gotmpl:1)`,
+    ]);
+  });
+});
+
+it('adds the dependencies of a release, and forces its namespace', async () => {
+  const { out } = await countersign([
+    'render',
+    join(import.meta.dirname, '../../render/helmfiles/added/helmfile.yaml'),
+  ]);
+  const objects = parseAllDocuments(out).map((one) => one.toJS());
+  expect(objects.map(({ metadata, data }) => [metadata.name, metadata.namespace, data.size])).toEqual([
+    ['forced-extra', 'other', 'small'],
+    ['added-more', undefined, 'large'],
+    ['added', 'shop', undefined],
+  ]);
+});
+
+it('tells a chart the APIs that replace a beta version, and skips a schema that is remote', async () => {
+  const { values, warnings } = await read({
+    'helmfile.yaml': `releases:\n${release('a')}`,
+    'web/values.schema.json': '{"$ref": "https://schemas.example/web.json"}',
+    'web/templates/map.yaml':
+      '{{ $v := ternary "v1" "v1beta1" (.Capabilities.APIVersions.Has "batch/v1/CronJob") }}\napiVersion: batch/{{ $v }}\nkind: CronJob\nmetadata: {name: a}\ndata: {{ $v }}\n',
+  });
+  expect([Object.values(values), warnings]).toEqual([
+    ['v1'],
+    [expect.stringContaining('were not validated')],
+  ]);
 });
 
 it('points a finding to the line of the values template that decides', async () => {

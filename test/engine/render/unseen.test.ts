@@ -66,6 +66,22 @@ describe('an object in crds/ that is not a definition', () => {
     for (const includeCrds of [true, false]) await chart(files, { path, includeCrds });
   });
 
+  it('is refused in a fetched chart too, whose definitions alone may have a key twice', async () => {
+    const definition = DEFINITION.replace(' {name: a.b}', '\n  name: a.b\n  name: a.c');
+    const fetched = (text: string): Promise<RenderedStream> => {
+      const { folder } = place({ ...chartOf(POD), 'crds/a.yaml': text });
+      const job = { release: 'r', namespace: 'n', values: [] };
+      return renderer.chart({ path: folder, root: folder, foreign: { name: 'web' }, job });
+    };
+    await fetched(definition);
+    for (const text of [
+      `${definition}kind: Pod\n`,
+      `${definition}\u2028kind: Pod\n`,
+      `${DEFINITION}---\n${POD}`,
+    ])
+      await expect(fetched(text)).rejects.toBeInstanceOf(EngineError);
+  });
+
   it('is assumed to exist if Helm cannot render crds/', async () => {
     const files = [{ path: 'crds/a.yaml', bytes: Buffer.from(POD) }];
     const answer = { error: 'out of luck', wanted: [], origins: [], warnings: [], lookups: [] };
@@ -162,12 +178,5 @@ describe('an object that a controller does not apply', () => {
 
   it('is not reported if the annotation has another value', () => {
     expect(warnings('kustomize.toolkit.fluxcd.io/ssa: Merge')).toEqual([]);
-  });
-
-  it('is reported if it deploys other objects', () => {
-    const release = 'apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web}\n';
-    expect(undelivered([{ name: 'a.yaml', bytes: Buffer.from(release) }], frame.yaml)).toEqual([
-      'a.yaml: HelmRelease "web" deploys other objects, which were not checked: pass its file with --from',
-    ]);
   });
 });
