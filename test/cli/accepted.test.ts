@@ -157,7 +157,7 @@ describe('a check with accepted findings', () => {
 });
 
 describe('a repository with folders for several environments', () => {
-  it('has its findings accepted for each environment, and the printed commands then pass', async () => {
+  it('has its findings accepted for each environment, and the printed command then passes', async () => {
     for (const name of ['production', 'staging']) {
       mkdirSync(join('overlays', name), { recursive: true });
       const text = pod('web').replace('shop', name);
@@ -168,14 +168,11 @@ describe('a repository with folders for several environments', () => {
     }
     const { exit, out } = await countersign(['init', '--accept-existing']);
     const commands = out.split('\n').filter((line) => line.startsWith('    countersign check'));
-    expect([exit, commands]).toEqual([
+    expect([exit, commands]).toEqual([0, ['    countersign check']]);
+    const checked = await countersign(['check']);
+    expect([checked.exit, checked.out.trimEnd().split('\n').at(-1)]).toEqual([
       0,
-      [
-        '    countersign check --env production --exclude staging',
-        '    countersign check --env staging --exclude production',
-      ],
+      'allowed: production, staging',
     ]);
-    for (const command of commands)
-      expect((await countersign(command.trim().split(' ').slice(1))).exit).toBe(0);
   }, 60_000);
 });
