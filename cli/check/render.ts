@@ -67,7 +67,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       installation,
       reader,
       environment,
-      fetching: openFetching({ args, io, found }),
+      // The digest must be that of a record, whatever the cache has.
+      fetching: openFetching({ args, io, found, isSigned: args.has('digest') }),
       // No chart may be left out, because the output is applied, or compared with a record.
       mayLack: false,
       isExcluded: isExcludedBy(args, found, io),
@@ -120,7 +121,7 @@ function listingOf(
   stated: Project['customKinds'],
 ): string {
   const scopes = scopesOf(read, { stated });
-  const documents = namespace === undefined ? read : inNamespace(read, namespace, scopes);
+  const documents = inNamespace(read, namespace, scopes);
   refuseUnrecordable(documents, scopes);
   const set = listSet(documents, false); // false: the objects are applied, not deleted
   refuseDuplicates(set, documents);

@@ -115,10 +115,7 @@ function objectsToApply({ inputs, placed, namespace, set }: ReadSet, { reader, f
       inputs.sources.map((source) => ({ ...source, bytes: source.printed ?? source.bytes })),
       reader,
     );
-    documents =
-      namespace === undefined
-        ? read
-        : inNamespace(read, namespace, scopesOf(read, { stated: found.project.customKinds }));
+    documents = inNamespace(read, namespace, scopesOf(read, { stated: found.project.customKinds }));
   }
   return new Map(
     documents.map((one) => [objectId(objectOf(one)), one.json] as const).filter(([id]) => listed.has(id)),

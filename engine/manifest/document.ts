@@ -24,10 +24,18 @@ export interface Source {
   readonly origins?: readonly SourceOrigin[];
   /** The chart or overlay that a rendered stream was made from; absent for a file. */
   readonly rendering?: RenderedFrom;
+  /** Set for a stream that is read only on the way to another one. Its names may still hold variables of Flux, such as `${HOST/./-}`. */
+  readonly isDraft?: true;
+  /** Set for the values of a chart that is not fetched. They are no part, and only findings about pods count in them. */
+  readonly isValues?: true;
+  /** Tells whether a line comes from a fetched chart. The last value of a repeated key counts there. */
+  readonly mayRepeatKeysAt?: (line: number) => boolean;
   /** Set for the bare defaults of a chart that was also rendered with real values. Their faults only warn. */
   readonly isSpare?: true;
   /** The Argo CD Applications that apply this file without rendering it. */
   readonly deliveredBy?: readonly Deliverer[];
+  /** The namespace to which a release or an Application applies the objects that name none. */
+  readonly destination?: string | undefined;
   /** The other paths of this file in the searched folder. A file with links is read only once. */
   readonly links?: readonly string[];
   /** Finds the lines that people edit, for a rendered stream. It renders again, so it is only called for findings. */
@@ -121,6 +129,8 @@ export interface Document {
   readonly range?: readonly [start: number, end: number];
   /** Values that YAML 1.1 may read differently than the author meant; absent if there are none. */
   readonly remarks?: readonly Remark[];
+  /** The `destination` of its Source, if the manifest names no namespace. */
+  readonly destination?: string;
   /** Exact copies of this object in other rendered streams. Only this Document is evaluated. */
   readonly repeats?: readonly Document[];
   /** Set for a YAML or JSON file of a searched folder that holds no Kubernetes object. Only Conftest rules evaluate it. */

@@ -108,6 +108,7 @@ class LazyDocument implements Document {
   declare readonly sops?: JsonValue;
   declare readonly generated?: readonly string[];
   declare readonly repeats?: readonly Document[];
+  declare readonly destination?: string;
   readonly #contentAt: (at: number) => Content;
   readonly #at: number;
 
@@ -127,7 +128,18 @@ class LazyDocument implements Document {
   };
 
   constructor(
-    { file, line, index, pointer, range, remarks, sops, generated, repeats }: Omit<Document, keyof Content>,
+    {
+      file,
+      line,
+      index,
+      pointer,
+      range,
+      remarks,
+      sops,
+      generated,
+      repeats,
+      destination,
+    }: Omit<Document, keyof Content>,
     id: ObjectId | undefined,
     contentAt: (at: number) => Content,
     at: number,
@@ -142,6 +154,7 @@ class LazyDocument implements Document {
     if (sops !== undefined) this.sops = sops;
     if (generated !== undefined) this.generated = generated;
     if (repeats !== undefined) this.repeats = repeats;
+    if (destination !== undefined) this.destination = destination;
     this.#contentAt = contentAt;
     this.#at = at;
     Object.defineProperties(this, LazyDocument.#accessors);

@@ -28,6 +28,7 @@ import { openUnloader } from './lazy.ts';
 import { flatten } from './list.ts';
 import { withOrigin } from './locate.ts';
 import { type MixedSection, readMixed } from './mixed.ts';
+import { withoutOverridden } from './overridden.ts';
 import { regionOf } from './region.ts';
 
 /** The total size of files whose Documents stay in memory. Documents of later files are kept without content (`lazy.ts`). */
@@ -195,11 +196,14 @@ function refuseBytes({ name, bytes }: Source): void {
   throw new EngineError(fault.code, fault.message, { hint: fault.hint, location: { file: name, ...place } });
 }
 
-function sectionsOf({ name, bytes, origins }: Source, reader: YamlReader): readonly MixedSection[] {
+function sectionsOf(source: Source, reader: YamlReader): readonly MixedSection[] {
+  const { name, bytes, origins, mayRepeatKeysAt } = source;
   try {
     return readMixed(bytes, reader, origins !== undefined) ?? reader.read(bytes, name);
   } catch (error) {
     if (!(error instanceof YamlError)) throw error;
+    const rest = mayRepeatKeysAt && withoutOverridden(bytes, error.faults, mayRepeatKeysAt);
+    if (rest !== undefined) return sectionsOf({ ...source, bytes: rest }, reader);
     const [first, ...more] = error.faults;
     if (first === undefined) throw error;
     throw new YamlError(name, [refine(first, bytes), ...more.map((fault) => refine(fault, bytes))], error);
@@ -230,6 +234,8 @@ const PLAIN = {
   hint: 'only YAML and JSON are read: convert other formats first, or leave the file out',
 } as const;
 
+const NAMESPACE = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/;
+
 function documentsOf(source: Source, section: YamlSection, index: number): readonly Document[] {
   const range = [section.start, section.end] as const;
   const file = source.name;
@@ -252,8 +258,10 @@ function documentsOf(source: Source, section: YamlSection, index: number): reado
   try {
     const documents = flatten(sops === undefined ? document : { ...document, sops });
     // Refuses a name or kind with characters that could forge a line in the listing of a set.
-    documents.forEach(refuseUnlistable);
-    return documents;
+    if (source.isDraft !== true) documents.forEach(refuseUnlistable);
+    const { destination = '' } = source;
+    if (!NAMESPACE.test(destination)) return documents;
+    return documents.map((one) => (one.id?.namespace === undefined ? { ...one, destination } : one));
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
     const { code, message, hint } = error;

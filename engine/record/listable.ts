@@ -48,16 +48,16 @@ export function scopesOf(
     scopes.get(`${groupOf(apiVersion)}/${kind}`);
 }
 
-/** Adds the namespace to every object that needs one and has none, as applying the objects to this namespace would. */
+/** Gives every object that needs a namespace and has none the one that it is applied to: that of its release, or else `fallback`. */
 export function inNamespace(
   documents: readonly Document[],
-  namespace: string,
+  fallback: string | undefined,
   scopes: Scopes,
 ): readonly Document[] {
   return documents.map((document) => {
-    const { id } = document;
+    const { id, destination: namespace = fallback } = document;
     const isBare = id !== undefined && id.namespace === undefined && scopes(id) === true;
-    return isBare ? withNamespace(document, id, namespace) : document;
+    return isBare && namespace !== undefined ? withNamespace(document, id, namespace) : document;
   });
 }
 

@@ -8,6 +8,7 @@ import type { Policy } from '../../engine/policy/index.ts';
 import { isNative } from '../../engine/policy/rule.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { portablePath } from '../files/relative.ts';
+import { inPart } from './outcome.ts';
 import type { ReadSources } from './sources.ts';
 
 type OnProgress = ((done: number, total: number) => void) | undefined;
@@ -75,7 +76,7 @@ function withoutRepeats(documents: readonly Document[], sources: readonly Source
   );
   const firsts = new Map<string, Document>();
   return documents.filter((document) => {
-    const text = `${variants.get(document.file) ?? ''}\n${Buffer.from(document.json).toString('latin1')}`;
+    const text = `${variants.get(document.file) ?? ''}\n${document.destination ?? ''}\n${Buffer.from(document.json).toString('latin1')}`;
     const first = firsts.get(text);
     if (first === undefined) firsts.set(text, document);
     if (first === undefined || !rendered.has(document.file)) return true;
@@ -108,6 +109,16 @@ export function withOthers(
   const more = isForAny && others.length > 0 ? othersIn(others, reader) : [];
   const all = [...read.all, ...(hasNative ? more.map(asOther) : more)];
   if (all.length === 0 && read.inputs.deleted === undefined) throw nothingIn(read.inputs);
+  // Values that look harmless must not turn a check without any object into an allow.
+  const values = new Set(read.inputs.sources.flatMap(({ name, isValues }) => (isValues ? [name] : [])));
+  const [lacking] = read.inputs.unchecked ?? [];
+  if (
+    read.unread.length === 0 &&
+    lacking?.location &&
+    all.length > 0 &&
+    all.every(({ file }) => values.has(file))
+  )
+    return { ...read, unread: [inPart(nothingIn(read.inputs), lacking.part, lacking.location)] };
   if (more.length === 0) return read;
   return { ...read, all, inputs: { ...read.inputs, sources: [...read.inputs.sources, ...others] } };
 }
@@ -124,8 +135,13 @@ export function nameForRecord(documents: readonly Document[], given: readonly st
 
 /** The error for a folder without anything to evaluate: an empty check must not count as allowed. */
 export function nothingIn({ searched, unchecked: [lacking] = [] }: ReadSources): EngineError {
-  const [first] = searched?.unread ?? [];
-  if (first !== undefined) return first;
+  const [first, ...others] = searched?.unread ?? [];
+  if (first !== undefined && others.length === 0) return first;
+  if (first !== undefined) {
+    const problems = [first, ...others].flatMap((one) => (one.problems.length > 0 ? one.problems : [one]));
+    const { code, message, location, hint } = first;
+    return new EngineError(code, message, { problems, ...(location && { location }), ...(hint && { hint }) });
+  }
   if (lacking !== undefined)
     return new EngineError('RENDER_SOURCE', `no part could be checked: ${lacking.part}: ${lacking.reason}`, {
       hint: lacking.remedy ?? 'fix that part, or leave it out with --exclude',

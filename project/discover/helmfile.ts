@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Location } from '../../engine/error.ts';
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
-import { EngineError } from '../../engine/index.ts';
+import { EngineError, type Source } from '../../engine/index.ts';
 import {
   explainedBy,
   type Gap,
@@ -14,6 +14,7 @@ import {
   planRelease,
   type ReleasePlan,
   textAt,
+  unfetchedValuesOf,
 } from '../../engine/render/helmfile/index.ts';
 import type { ChartSource, RenderedStream } from '../../engine/render/index.ts';
 import { findNothing } from '../../engine/render/remote.ts';
@@ -28,6 +29,8 @@ interface RenderedHelmfiles {
   readonly releases: readonly Direct[];
   /** The releases and helmfiles without a rendering. */
   readonly unchecked: readonly UncheckedPart[];
+  /** The values of the releases whose charts are not fetched. */
+  readonly unfetched: readonly Source[];
   readonly warnings: readonly string[];
   /** The contents of the folder without the charts, values files and patches of the releases. */
   readonly rest: FolderContents;
@@ -37,6 +40,7 @@ interface RenderedHelmfiles {
 interface Outcome {
   readonly direct?: Direct;
   readonly unchecked?: readonly UncheckedPart[];
+  readonly unfetched?: readonly Source[];
   readonly covered?: readonly string[];
 }
 
@@ -67,6 +71,7 @@ export async function renderHelmfiles(
   return {
     releases: outcomes.flatMap(({ direct }) => direct ?? []),
     unchecked: outcomes.flatMap(({ unchecked }) => unchecked ?? []),
+    unfetched: outcomes.flatMap(({ unfetched }) => unfetched ?? []),
     warnings: [...new Set(tops.flatMap(({ file, runs: own }) => warningsOf(file, own)))],
     rest: {
       ...contained,
@@ -180,6 +185,7 @@ async function outcomeOf(
     const { message: reason, hint, location = at } = refusal;
     return {
       unchecked: [{ part: names.part, reason, location, ...(hint ? { remedy: hint } : {}) }],
+      unfetched: isUnfetched && 'release' in listed ? await unfetchedValuesOf(listed.release, context) : [],
       covered,
     };
   }

@@ -17,15 +17,16 @@ export interface NamespaceOptions {
 }
 
 /**
- * Gives objects without a namespace the one that the caller names, or else the environment's only namespace. If there is neither, an
- * unsigned check may assume `default`. That goes into the object's id only, so rules still see that the manifest has no namespace.
+ * Gives objects without a namespace that of their release, or the one that the caller names, or else the environment's only namespace. If
+ * there is none of these, an unsigned check may assume `default`. That goes into the object's id only, so rules still see that the manifest
+ * has no namespace.
  */
 export function placed(documents: readonly Document[], placing: NamespaceOptions): readonly Document[] {
   const { environment, isSigned } = placing;
   const scopes = scopesOf(documents, placing.scopes);
   const namespace = placing.namespace ?? onlyNamespace(environment);
-  if (namespace !== undefined) return inNamespace(documents, namespace, scopes);
-  return isSigned || !mayAssume(environment) ? documents : assumedIn(documents, DEFAULT, scopes);
+  const known = inNamespace(documents, namespace, scopes);
+  return isSigned || !mayAssume(environment) ? known : assumedIn(known, DEFAULT, scopes);
 }
 
 const DEFAULT = 'default';

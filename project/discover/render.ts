@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import { EngineError, type Source } from '../../engine/index.ts';
 import { OUTSIDE_HINT } from '../../engine/render/failure/tool.ts';
-import type { RenderedStream } from '../../engine/render/index.ts';
+import { type RenderedStream, uncheckedBy } from '../../engine/render/index.ts';
 import { KUSTOMIZATIONS } from '../../engine/render/recognise.ts';
 import { withDefaults } from './defaults.ts';
 import { renderSources } from './gitops.ts';
@@ -22,6 +22,8 @@ export interface RenderedFolder {
   readonly unread: readonly EngineError[];
   /** The parts that were not rendered, without an error. Those of a rendering are in that rendering. */
   readonly unchecked: readonly UncheckedPart[];
+  /** The values for charts that are not fetched. Those of a rendering are in that rendering. */
+  readonly unfetched: readonly Source[];
   /** The absolute paths of the files and folders that GitOps sources apply. */
   readonly covered: ReadonlySet<string>;
   readonly counts: { readonly charts: number; readonly overlays: number; readonly sources: number };
@@ -56,6 +58,7 @@ export async function renderContained(
     ),
     warnings: ofSources.warnings,
     unchecked: ofSources.unchecked,
+    unfetched: ofSources.unfetched,
     covered: ofSources.covered,
     unread: [...ofSources.unread, ...left.flatMap(({ refusals }) => refusals)],
     counts: { charts: count('charts'), overlays: count('overlays'), sources: ofSources.count },
@@ -67,20 +70,27 @@ function joined(found: readonly Source[], applied: readonly Source[]): readonly 
   const isFound = new Set(found);
   return [...Map.groupBy([...found, ...applied], ({ name }) => resolve(name)).values()].flatMap((same) => {
     // A found file has the list of an earlier reading, if the folder is read again after a download.
-    const deliveredBy = same.flatMap((one) => (isFound.has(one) ? [] : (one.deliveredBy ?? [])));
+    const uses = same.filter((one) => !isFound.has(one));
+    const deliveredBy = uses.flatMap((one) => one.deliveredBy ?? []);
+    const destinations = new Set(uses.map((one) => one.destination));
+    const [destination] = destinations.size === 1 ? destinations : [];
     // Changed in place: `bytes` may be a lazy getter, and a copy would read the file at once.
     return same
       .slice(0, 1)
-      .map((one) => (deliveredBy.length > 0 ? Object.assign(one, { deliveredBy }) : one));
+      .map((one) => (deliveredBy.length > 0 ? Object.assign(one, { deliveredBy, destination }) : one));
   });
 }
 
 /** Renders a chart with each set of values. If all fail, the fallback values are tried until one works. */
 async function runCharts(folder: string, { renderer, runsOf }: RenderingContext): Promise<Direct> {
-  const runs = runsOf(folder).map(({ label, source, isInstead, isSpare }) => ({
+  const runs = runsOf(folder).map(({ label, source, isInstead, isSpare, isLoose }) => ({
     isInstead,
     isSpare,
-    run: async () => named(await renderer.chart(source), label),
+    run: () =>
+      renderer.chart(source).then(
+        (rendered) => named(rendered, label),
+        (error: unknown) => (isLoose ? withoutObjects(`${folder} (${label})`, error) : Promise.reject(error)),
+      ),
   }));
   const [defaults, ...real] = runs.map(({ run }) => run);
   if (defaults !== undefined && runs[0]?.isSpare)
@@ -96,6 +106,14 @@ async function runCharts(folder: string, { renderer, runsOf }: RenderingContext)
     if (instead.rendered.length > 0) return instead;
   }
   return first;
+}
+
+/** The rendering of a chart that has failed with values which may be incomplete. @throws any other error */
+function withoutObjects(name: string, error: unknown): RenderedStream {
+  if (!(error instanceof EngineError) || error.code !== 'RENDER_FAILED') throw error;
+  const remedy = 'if it gets further values files, list them all under "values" of an environment';
+  const source = { name, bytes: new Uint8Array(), origins: [] };
+  return { source, warnings: [], unstable: [], unchecked: [{ ...uncheckedBy(error, name), remedy }] };
 }
 
 /** A folder that is a chart too gets a label, because two renderings must not share a name. */

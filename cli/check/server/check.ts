@@ -29,6 +29,7 @@ import { findProject, type LoadedProject } from '../../../project/project.ts';
 import type { Args } from '../../args.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { severityIn } from '../../flags/fail_on.ts';
+import { refuseIdleBesideServer } from '../../flags/idle.ts';
 import { layoutOf, nextSteps } from '../../flags/layout.ts';
 import { isExcludedBy } from '../../flags/search.ts';
 import { readToken } from '../../flags/token.ts';
@@ -66,6 +67,7 @@ interface ServerCheckOptions {
  * @throws {AttestError} SERVER_* | TOKEN_UNREADABLE | TRUST_* | RECORD_UNWRITABLE
  */
 export async function checkOnServer(args: Args, io: Io, options: ServerCheckOptions): Promise<ExitCode> {
+  refuseIdleBesideServer(args);
   const installation = findInstallation();
   const reader = openYamlReader(installation.toolchain);
   const found = findProject(args.text('project'), reader);
@@ -203,15 +205,10 @@ export async function readSet(
   for (const warning of inputs.warnings) io.err(`warning: ${oneLine(warning)}\n`);
   const { sources, documents: read } = filesToSend(inputs, reader, args.positionals);
   const namespace = namespaceFor(args, own);
-  const documents =
-    namespace === undefined
-      ? read
-      : inNamespace(read, namespace, scopesOf(read, { stated: project?.customKinds }));
+  const documents = inNamespace(read, namespace, scopesOf(read, { stated: project?.customKinds }));
   const { deleted } = inputs;
   const scopes = scopesOf([...read, ...(deleted ?? [])], { stated: project?.customKinds });
-  const deletes =
-    deleted &&
-    reduceToNames(namespace === undefined ? deleted : inNamespace(deleted, namespace, scopes), scopes);
+  const deletes = deleted && reduceToNames(inNamespace(deleted, namespace, scopes), scopes);
   noteDeletes(deletes, io);
   const set = listSet(documents, false, { deletes }); // false: `documents` are applied, not deleted
   refuseDuplicates(set, documents);
@@ -292,8 +289,11 @@ function trustFor(args: Args, project: Project | undefined, environment: string)
 /** The request: files as they were read or rendered, under the names that findings refer to. */
 export function requestOf(
   args: Args,
-  { inputs: { sources }, namespace, deletes, set: { digest } }: ReadSet,
+  { inputs: { sources }, documents, namespace, deletes, set: { digest } }: ReadSet,
 ): object {
+  const placed = new Set(
+    documents.flatMap(({ file, destination }) => (destination === undefined ? [] : file)),
+  );
   const requester = args.text('requester');
   const failOn = severityIn(args);
   return {
@@ -305,7 +305,12 @@ export function requestOf(
     ...(args.has('author') ? { authors: args.list('author') } : {}),
     ...(failOn === undefined ? {} : { failOn }),
     ...(deletes === undefined ? {} : { deletes: deletes.map(({ id }) => id) }),
-    files: sources.map(({ name, bytes }) => ({ name, content: Buffer.from(bytes).toString('base64') })),
+    files: sources.map(({ name, bytes, destination = namespace }) => ({
+      name,
+      content: Buffer.from(bytes).toString('base64'),
+      // An older server refuses this field, so it is sent only where it matters.
+      ...(destination !== namespace && placed.has(name) && { namespace: destination }),
+    })),
   };
 }
 

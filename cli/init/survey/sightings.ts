@@ -27,7 +27,8 @@ function sightingOf(document: Document, scopes: Scopes): Hints {
   const { id } = document;
   // `scopes` is true for a kind that is known to be namespaced, and false for one that is known not to be.
   const isNamespaced = id && scopes(id);
-  const isUnplaced = id?.namespace === UNPLACED || (id?.namespace === undefined && isNamespaced === true);
+  const namespace = id?.namespace ?? document.destination;
+  const isUnplaced = namespace === UNPLACED || (namespace === undefined && isNamespaced === true);
   return {
     namespaces: namespacesIn(document)
       .filter((name) => name !== UNPLACED)
@@ -39,9 +40,9 @@ function sightingOf(document: Document, scopes: Scopes): Hints {
 }
 
 /** The namespace of an object, the one that it creates, and the one that a source of Flux or Argo CD delivers to. */
-const namespacesIn = ({ id, value }: Document): readonly string[] =>
+const namespacesIn = ({ id, value, destination }: Document): readonly string[] =>
   [
-    id?.namespace,
+    id?.namespace ?? destination,
     id?.kind === 'Namespace' ? id.name : undefined,
     textAt(value, 'spec', 'targetNamespace'),
     textAt(value, 'spec', 'destination', 'namespace'),

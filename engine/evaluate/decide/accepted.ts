@@ -173,6 +173,15 @@ interface IdentifiedFinding {
   readonly occurrence?: Occurrence;
 }
 
+/** Earlier versions did not know the namespace of a release. They put its objects into `default`, or into none. */
+const identitiesOf = ({ identity, occurrence }: IdentifiedFinding): readonly AcceptedIdentity[] => [
+  identity,
+  ...(occurrence?.document.destination === undefined ? [] : ['default', '']).map((namespace) => ({
+    ...identity,
+    object: identity.object.split('/').with(2, namespace).join('/'),
+  })),
+];
+
 interface MatchedFinding extends IdentifiedFinding {
   /** The entry that accepts the finding. */
   readonly entry: AcceptedFinding | undefined;
@@ -204,7 +213,7 @@ function matcher(
   return (finding) =>
     identify(finding, occurrences).map((one) => {
       const { source = '' } = one.identity;
-      const same = known.get(findingKeyOf(one.identity)) ?? [];
+      const same = identitiesOf(one).flatMap((identity) => known.get(findingKeyOf(identity)) ?? []);
       const own =
         same.find((entry) => entry.source === source) ??
         same.find((entry) => entry.source === undefined || deliveredFolderOf(entry.source) === source);

@@ -19,6 +19,8 @@ export type Plan = (
 ) & {
   /** Warnings about effects of the controller that the rendered objects do not show. */
   readonly warnings?: readonly string[];
+  /** The namespace of the rendered objects that name none. */
+  readonly destination?: string | undefined;
   /** What this plan leaves out, such as values that only the cluster has. */
   readonly unchecked?: readonly UncheckedPart[];
   /** Set if some values are only in the cluster. `renderPlan` gives them stand-ins. */

@@ -89,12 +89,14 @@ function planOf(
   const hasHooks = !['install', 'upgrade'].every((action) => spec.at(action).at('disableHooks').flag());
   return {
     kind: 'chart',
+    destination: target ?? namespace,
     warnings: missingOptionalWarnings(spec.at('valuesFrom'), namespace, context),
     ...chart.plan,
     ...unknownIn(values, chart, context),
     source: {
       ...chart.source,
       valuesSlot: spec.at('values').slot(),
+      refusesRepeatedKeys: true,
       ...(defaults === undefined ? {} : { defaults }),
       ...(after === undefined ? {} : { after }),
       job: {

@@ -38,10 +38,12 @@ export async function renderPlan(
   tools: PlanTools,
 ): Promise<RenderedStream> {
   const { renderer, yaml, mayLack } = tools;
-  const { rendered, uses } =
+  const { rendered: bare, uses } =
     plan.kind === 'chart'
       ? { rendered: await renderer.chart({ ...plan.source, ...(mayLack && { mayLack }) }), uses: [] }
       : await build({ ...plan.source, ...(mayLack && { mayLack }) }, plan.unknown, tools);
+  const { destination } = plan;
+  const rendered = destination === undefined ? bare : { ...bare, source: { ...bare.source, destination } };
   const hasStandIn = Buffer.from(rendered.source.bytes).includes(STAND_IN);
   const all = [
     ...uses,
@@ -75,7 +77,7 @@ export const uncheckedBy = ({ message, hint, location }: EngineError, part: stri
 });
 
 const usesIn = ({ source }: RenderedStream, yaml: YamlReader): readonly Use[] =>
-  (tryReadDocuments(source, yaml) ?? []).flatMap((document) =>
+  (tryReadDocuments({ ...source, isDraft: true }, yaml) ?? []).flatMap((document) =>
     [...textsIn(document.value)].map((one) => ({ ...one, document })),
   );
 

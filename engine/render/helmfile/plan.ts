@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says how to render one release of a helmfile: its chart or folder, its settings, and its patches.
 import { join } from 'node:path';
-import { fieldOf, type JsonValue, textField } from '../../manifest/index.ts';
+import { fieldOf, type JsonValue, type Source, textField } from '../../manifest/index.ts';
 import type { KustomizeChange } from '../after/build.ts';
 import { openRootedReader } from '../folder.ts';
 import type { HelmJob, ValueStep } from '../program.ts';
 import type { ChartSource, KustomizeSource } from '../render.ts';
+import { valuesToSearch } from '../unfetched.ts';
 import { addedTo, chartOf } from './chart.ts';
 import type { HelmfileContext } from './context.ts';
 import { field, flagAt, listAt, refusal, textAt, textsAt, withText } from './entry.ts';
@@ -99,6 +100,19 @@ export async function planRelease(
     patchFiles,
     destination: namespaceOf(release),
   };
+}
+
+/** The values of a release whose chart is not fetched, as a stream for rules to search. None if they fail too. */
+export async function unfetchedValuesOf(
+  release: Release,
+  context: HelmfileContext,
+): Promise<readonly Source[]> {
+  const [values] = await Promise.allSettled([valuesOf(release, context)]);
+  if (values.status === 'rejected') return [];
+  const { entry } = release;
+  const steps = withoutMarkers(values.value.steps, context.yaml);
+  const name = textAt(entry, 'name') ?? 'release';
+  return valuesToSearch({ name, namespace: namespaceOf(release), steps, at: entry.at() }, context.yaml);
 }
 
 const namespaceOf = ({ entry, state }: Release): string | undefined =>

@@ -67,6 +67,16 @@ describe('a check at a server', () => {
     );
   });
 
+  it('records an object that names no namespace in that of its release', async () => {
+    shop.put('released/chart/Chart.yaml', 'apiVersion: v2\nname: web\nversion: 1.0.0\n');
+    shop.put('released/chart/templates/a.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\n');
+    shop.put('released/helmfile.yaml', 'releases: [{name: web, namespace: shop, chart: ./chart}]\n');
+    const record = shop.path('released.json');
+    const flags = ['--root', shop.path('released'), '--namespace', 'other', '--record', record];
+    expect(await production('released/helmfile.yaml', flags)).toMatchObject({ exit: 0 });
+    expect(readFileSync(`${record}.set.txt`, 'utf8')).toMatch(/^[0-9a-f]{64} {2}\/ConfigMap\/shop\/web\n$/);
+  });
+
   it("does not send Countersign's own files from a folder", async () => {
     shop.put('whole/.countersign/trust.json', readFileSync(shop.path('state/trust.json'), 'utf8'));
     shop.put('whole/web.yaml', podOf('web'));

@@ -264,7 +264,7 @@ function readVerifiedSet(
   const { files, namespace, setDigest } = request;
   const read = files.length === 0 ? [] : readDocuments(files, reader);
   const scopes = scopesOf(read, { stated: customKinds });
-  const documents = namespace === undefined ? read : inNamespace(read, namespace, scopes);
+  const documents = inNamespace(read, namespace, scopes);
   // A record names each object, so each needs its final name, and a namespace if its kind is namespaced (`scopes` knows which are).
   refuseUnrecordable(documents, scopes);
   // `false`: the documents are to be applied. Only those in `deletes` are to be deleted.

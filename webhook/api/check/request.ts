@@ -33,6 +33,7 @@ export interface CheckRequest extends ChangeMetadata {
 const MAX_FILES = 10_000;
 const MAX_NAME = 4_096;
 const MAX_AUTHORS = 100;
+const NAMESPACE = /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/;
 const FIELDS: ReadonlySet<string> = new Set([
   'apiVersion',
   'kind',
@@ -71,7 +72,7 @@ export function parseCheckRequest(body: Uint8Array): CheckRequest {
   const { setDigest } = request;
   if (typeof setDigest !== 'string' || !/^[0-9a-f]{64}$/.test(setDigest))
     throw malformed('"setDigest" must be a SHA-256 in lower-case hex');
-  const namespace = optional(request, 'namespace', /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/);
+  const namespace = optional(request, 'namespace', NAMESPACE);
   const requester = optional(request, 'requester', NAME);
   const failOn = SEVERITIES.find((severity) => severity === request['failOn']);
   if (failOn === undefined && request['failOn'] !== undefined) throw malformed('"failOn" is not a severity');
@@ -182,14 +183,15 @@ function filesOf(value: unknown, fewest: number): readonly Source[] {
 }
 
 function fileOf(value: unknown): Source {
-  const { name, content, ...others } = fieldsOf(value);
+  const { name, content, namespace, ...others } = fieldsOf(value);
   if (typeof name !== 'string' || name === '' || name.length > MAX_NAME || Object.keys(others).length > 0)
     throw malformed('a file must be {"name": …, "content": …} with a name that is not empty');
   const bytes = typeof content === 'string' ? Buffer.from(content, 'base64') : undefined;
   // Only canonical base64 is accepted, so that another reader cannot decode different bytes.
   if (bytes === undefined || bytes.toString('base64') !== content)
     throw malformed('the content of a file must be canonical base64');
-  return { name, bytes };
+  const destination = optional({ namespace }, 'namespace', NAMESPACE);
+  return { name, bytes, ...(destination === undefined ? {} : { destination }) };
 }
 
 function fieldsOf(value: unknown): Fields {

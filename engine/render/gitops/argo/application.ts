@@ -2,7 +2,9 @@
 // Translates an Argo CD Application into the renderings (Helm, Kustomize or plain files) that give the objects which Argo CD would apply.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Source } from '../../../manifest/index.ts';
 import { KUSTOMIZATIONS } from '../../recognise.ts';
+import { valuesToSearch } from '../../unfetched.ts';
 import type { GitOpsContext, Plan } from '../context.ts';
 import { ignoredFieldWarnings } from '../ignored_fields.ts';
 import { uncheckedBy } from '../run.ts';
@@ -11,12 +13,12 @@ import { STAND_IN } from '../unknown.ts';
 import { directoryPlan } from './directory.ts';
 import { allOf, eachOf, type Outcomes } from './each.ts';
 import type { BuildEnvironment } from './environment.ts';
-import { chartPlan } from './helm.ts';
+import { chartPlan, valuesWithoutChart } from './helm.ts';
 import { editOf } from './kustomize.ts';
 import { createdNamespace } from './namespace.ts';
 import { type ApplicationName, isBesideArgo, overridden } from './override.ts';
-import { foreignAt, isFile, type Repository, stated } from './repository.ts';
-import { mayLoadOutside } from './settings.ts';
+import { checkedRepository, foreignAt, isFile, type Repository, stated } from './repository.ts';
+import { isKustomizePlugin, mayLoadOutside } from './settings.ts';
 import { type ApplicationSources, openSources } from './sources.ts';
 
 /** A check that signs nothing renders with a stand-in for the commit. */
@@ -65,13 +67,19 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
     },
   };
   const kept = ignoreDifferencesWarnings(spec, mayLack);
-  const { results, refusals } = eachOf(sources, (source) => sourcePlan(source, settings));
+  const { results, refusals } = eachOf(sources, (source) =>
+    mayLack && runsKustomize(source.at('plugin'), context)
+      ? [pluginPlan(source, settings)]
+      : sourcePlan(source, settings),
+  );
   const warnings = [...kept, ...settings.sources.warnings()];
   const unchecked = settings.sources.unfetched().map((error) => ({
     ...uncheckedBy(error, `Application ${own.name}`),
     reason: `${error.message}, so the files of the work tree were checked instead`,
   }));
-  const plans = [...createdNamespace(spec, settings.application), ...results].map((plan, index) =>
+  const destination = stated(spec.at('destination').at('namespace'));
+  const sent = results.map((plan) => (destination === undefined ? plan : sentTo(destination, plan)));
+  const plans = [...createdNamespace(spec, settings.application), ...sent].map((plan, index) =>
     index === 0
       ? {
           ...plan,
@@ -82,6 +90,11 @@ export function argoApplication(application: SpecNode, context: GitOpsContext): 
   );
   return { results: plans, refusals };
 }
+
+const sentTo = (destination: string, plan: Plan): Plan =>
+  plan.kind === 'files'
+    ? { ...plan, sources: plan.sources.map((file) => ({ ...file, destination })) }
+    : { ...plan, destination };
 
 /**
  * Warnings about fields that keep their value in the cluster when Argo CD syncs, which needs the option RespectIgnoreDifferences. Only
@@ -126,6 +139,35 @@ const PLUGIN: UnsupportedFields = {
     'run the plugin in the pipeline and check its output: countersign check -',
   ],
 };
+
+const runsKustomize = (plugin: SpecNode, context: GitOpsContext): boolean =>
+  plugin.keys().join() === 'name' && isKustomizePlugin(plugin.at('name').requiredText(), context);
+
+/** Plans a source whose plugin only runs Kustomize. The plugin gets neither Argo CD's build options nor the versions of the cluster. */
+function pluginPlan(source: SpecNode, { sources, application }: ApplicationSettings): Plan {
+  const { repository, path } = sources.open(source);
+  const merged = overridden(source, path, application, repository);
+  merged.allowOnly(['path', 'plugin'], ['repoURL', 'targetRevision', 'name', 'ref']);
+  if (JSON.stringify(merged.at('plugin').value) !== JSON.stringify(source.at('plugin').value))
+    source.refuseFields(PLUGIN);
+  return { kind: 'kustomize', source: { path, root: repository.root, ...foreignAt(path, repository) } };
+}
+
+/** The values that an Application has for charts that are not fetched, as streams for rules to search. */
+export function unfetchedValues(application: SpecNode, context: GitOpsContext): readonly Source[] {
+  const spec = application.at('spec');
+  const several = spec.at('sources').list();
+  const all = several.length > 0 ? several : [spec.at('source')];
+  const { open, refs } = openSources(all, context);
+  const scope = { path: '', isPacked: true, refs, environment: {} };
+  return eachOf(all, (source) => {
+    if (eachOf([source], (one) => [open(one)]).refusals[0]?.code !== 'RENDER_REMOTE') return [];
+    const steps = valuesWithoutChart(source.at('helm'), scope, checkedRepository(context));
+    const name = application.at('metadata').at('name').requiredText();
+    const namespace = spec.at('destination').at('namespace').text();
+    return valuesToSearch({ name, namespace, steps, at: source.location() }, context.yaml);
+  }).results;
+}
 
 /** Plans one source as a Kustomize build, plain files or a chart. Empty for a source that only provides values files to others. */
 function sourcePlan(source: SpecNode, settings: ApplicationSettings): readonly Plan[] {

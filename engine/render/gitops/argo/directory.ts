@@ -39,11 +39,17 @@ export function directoryPlan(directory: SpecNode, path: string, context: Reposi
       if (!isOverride(name)) warnings.push(`${file.name} ${reason}: Argo CD skips it`);
       return [];
     });
-  if (sources.length > 0) return { kind: 'files', sources, warnings };
+  if (sources.length > 0 || isKeptEmpty(path, context)) return { kind: 'files', sources, warnings };
   throw new EngineError('INPUT_EMPTY', `no manifest for Argo CD in ${JSON.stringify(context.shown(path))}`, {
     location: directory.location(),
     hint: 'if the manifests are in subfolders, set "directory.recurse" to true',
   });
+}
+
+/** Whether a folder has only files such as `.gitkeep`. One without any file may be a submodule that is not checked out. */
+function isKeptEmpty(path: string, context: Repository): boolean {
+  const names = context.files(path, 'unlinked');
+  return names.length > 0 && names.every((name) => /(?:^|\/)\.(?:git)?keep$/.test(name));
 }
 
 /** Returns a test of whether a file may be a manifest, by its extension, `include` and `exclude`. Paths are relative to the folder. */

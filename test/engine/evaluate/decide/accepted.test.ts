@@ -79,6 +79,15 @@ describe('a check with accepted findings', () => {
     expect(verdict(BEFORE, ENTRIES)).toBe('allow');
   });
 
+  it.each(['default', ''])(
+    'accepts an old entry that has an object of a release in the namespace "%s"',
+    (namespace) => {
+      const old = ENTRIES.map((entry) => ({ ...entry, object: `apps/Deployment/${namespace}/web` }));
+      const released = admissionResultOf([finding()], [{ ...web({ a: true }), destination: 'shop' }]);
+      expect([verdict(released, old), verdict(BEFORE, old)]).toEqual(['allow', 'deny']);
+    },
+  );
+
   it.each([
     ['rule', { rule: 'pod.other' }],
     ['object', { object: { ...WEB, namespace: 'pay' } }],
