@@ -61,10 +61,14 @@ export interface Fetched {
  */
 export type FindRemote = (remote: Remote, at?: Location) => Fetched;
 
-/** The address of a remote as a file asks for it, for messages. */
+/** A credential in a query, such as the token of a raw file or the signature of a bucket's address. */
+const SECRET_PARAMETER = /([?&](?:[\w-]*(?:token|password|signature|credential)|sig|api[_-]?key)=)[^&#]*/gi;
+
+/** The address of a remote as a file asks for it, without credentials, for messages. */
 export function addressOf(remote: Remote): string {
   const asked = (version: string | undefined): string => (version ? ` ${version}` : '');
-  const bare = (url: string): string => url.replace(/^([a-z][a-z0-9+.-]*:\/\/)[^/]*@/i, '$1');
+  const bare = (url: string): string =>
+    url.replace(/^([a-z][a-z0-9+.-]*:\/\/)[^/]*@/i, '$1').replace(SECRET_PARAMETER, '$1***');
   if (remote.kind === 'file') return bare(remote.url);
   if (remote.kind === 'git') return bare(remote.url) + asked(remote.ref ?? remote.semver);
   if (remote.kind === 'artifact')
@@ -77,6 +81,10 @@ export const notFetched = (remote: Remote, at?: Location): EngineError =>
     ...(at === undefined ? {} : { location: at }),
     hint: 'add --fetch, or run countersign fetch',
   });
+
+/** Whether a download has failed, or has given other content than its pin. */
+export const isOfDownload = ({ code }: EngineError): boolean =>
+  code === 'RENDER_FETCH' || code === 'RENDER_DIGEST';
 
 /** For callers that have no cache. */
 export const findNothing: FindRemote = (remote, at) => {

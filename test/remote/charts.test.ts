@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Charts, artifacts and files from servers on this machine: the lock file, the cache, and the rules for hosts and credentials.
-import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { textAt } from '../../base/json/fields.ts';
 import { withProxies } from '../../base/proxy.ts';
 import { lockText } from '../../engine/policy/release/index.ts';
 import type { RemoteArtifact, RemoteChart } from '../../engine/render/remote.ts';
@@ -104,6 +105,14 @@ describe('the lock file', () => {
     expect(scene.pins()).toEqual(pins);
   });
 
+  it('cannot put another version in the place of an exact one', async () => {
+    const pin = { version: '0.9.0', digest: digestOf(charts.add('web', '0.9.0')) };
+    charts.add('web', '1.0.0');
+    const remotes = new Map([[`chart ${charts.url}/web 1.0.0`, pin]]);
+    scene.write('countersign.lock', lockText({ bundles: new Map(), releases: new Map(), remotes }));
+    expect(await scene.outcome(chart())).toEqual(failure('RENDER_DIGEST', `pins ${pin.digest}`));
+  });
+
   it('is all that a check that signs downloads, and stays unchanged', async () => {
     charts.add('web', '1.0.0');
     expect(await scene.outcome(chart(), { isSigned: true })).toEqual(
@@ -160,6 +169,8 @@ describe('the cache', () => {
       expect(outcomeOf(scene.open(), remote)).toEqual(failure('RENDER_REMOTE', 'not fetched'));
       expect(await scene.fetch(remote)).toEqual(good);
     }
+    mkdirSync(join((await scene.fetch(artifact({}))).root, 'empty'));
+    expect(outcomeOf(scene.open(), artifact({}))).toEqual(failure('RENDER_REMOTE', 'not fetched'));
   });
 
   it('keeps one entry for parallel runs, and nothing of an interrupted download', async () => {
@@ -191,6 +202,24 @@ describe('the cache', () => {
 });
 
 describe('a Helm repository', () => {
+  it('with a stale index gives the archive once the pin from the hint is in the lock file', async () => {
+    charts.add('web', '1.0.0', {}, { digest: '0'.repeat(64) });
+    const pin = /lock: (.*)$/.exec(textAt(await scene.outcome(chart()), 'hint') ?? '')?.[1];
+    const head = '"apiVersion": "countersign.dev/v1alpha1", "kind": "Lock", "bundles": {}, "releases": {}';
+    scene.write('countersign.lock', `{${head}, "remotes": {${pin}}}`);
+    expect(await scene.outcome(chart())).toBe(`${charts.url}/web:1.0.0`);
+  });
+
+  it('gets the token in its address, which neither reports nor the lock file show', async () => {
+    charts.add('web', '1.0.0');
+    for (const [path, body] of [...charts.files]) charts.files.set(`${path}?a=b&token=c`, body);
+    const shown = `${charts.url}?a=b&token=***/web`;
+    expect(await scene.outcome({ ...chart(), repository: `${charts.url}?a=b&token=c` })).toBe(
+      `${shown}:1.0.0`,
+    );
+    expect(Object.keys(scene.pins())).toEqual([`chart ${shown} 1.0.0`]);
+  });
+
   it('must send the archive that its index states, and one failure hides no other chart', async () => {
     charts.add('web', '1.0.0', {}, { digest: '0'.repeat(64) });
     charts.add('web', '2.0.0');
@@ -364,11 +393,20 @@ describe('a registry', () => {
     );
   });
 
-  it('gives the pinned content after a tag has moved, or an error if that is gone', async () => {
-    const revision = pushArtifact(registry, 'app:1.0.0', { 'a.yaml': 'a' });
-    const remote = artifact({ tag: '1.0.0' });
+  it('refuses a version that was pushed again, although it still has the pinned content', async () => {
+    const remote = chart('1.0.0', `oci://${registry.host}`);
+    pushChart(registry, 'web', '1.0.0');
+    const { digest } = await scene.fetch(remote);
+    pushChart(registry, 'web', '1.0.0', { 'values.yaml': 'privileged: true' });
+    scene.dropCache();
+    expect(await scene.outcome(remote)).toEqual(failure('RENDER_DIGEST', `pins ${digest}`));
+  });
+
+  it('gives the pinned content after latest has moved, or an error if that is gone', async () => {
+    const revision = pushArtifact(registry, 'app:latest', { 'a.yaml': 'a' });
+    const remote = artifact({ tag: 'latest' });
     const first = await scene.fetch(remote);
-    pushArtifact(registry, 'app:1.0.0', { 'a.yaml': 'b' });
+    pushArtifact(registry, 'app:latest', { 'a.yaml': 'b' });
     scene.dropCache();
     expect(await scene.fetch(remote)).toEqual(first);
     registry.manifests.delete(`app:${revision}`);

@@ -5,8 +5,9 @@ import { digestOf } from '../../../attest/oci/manifest.ts';
 import { MIB } from '../../../base/units.ts';
 import type { RemotePin } from '../../../engine/policy/release/index.ts';
 import type { RemoteChart } from '../../../engine/render/remote.ts';
+import { keyOf } from '../pins.ts';
 import { type Access, type Download, failed } from './access.ts';
-import { findInIndex } from './chart_index.ts';
+import { findInIndex, type IndexEntry } from './chart_index.ts';
 import { repositoryAddress, repositoryOptions } from './helm.ts';
 import { downloadOciChart } from './registry.ts';
 import { readAddress, type WebOptions, webAddress } from './web.ts';
@@ -14,10 +15,11 @@ import { readAddress, type WebOptions, webAddress } from './web.ts';
 const INDEX_BYTES = 256 * MIB;
 
 export async function downloadChart(
-  { repository, name, version: range }: RemoteChart,
+  remote: RemoteChart,
   pin: RemotePin | undefined,
   access: Access,
 ): Promise<Download> {
+  const { repository, name, version: range } = remote;
   const address = repositoryAddress(repository, access.host).replace(/\/+$/, '');
   if (address.startsWith('oci://')) return downloadOciChart(`${address}/${name}`, range, pin, access);
   const url = webAddress(address);
@@ -29,13 +31,13 @@ export async function downloadChart(
     // The digest in such an index is that of the archive, or that of the manifest.
     const [, place = '', tag = version] = /^(.*\/[^/:@]+)(?:[:@](.*))?$/.exec(entry.url) ?? [];
     const pulled = await downloadOciChart(place, tag, pin, access);
-    if (pin === undefined) verify(entry.digest, [digestOf(pulled.content), pulled.revision]);
+    if (pin === undefined) verify(remote, entry, [digestOf(pulled.content), pulled.revision]);
     return { ...pulled, version };
   }
   const archive = webAddress(entry.url, url.href);
   if (archive.origin === url.origin) archive.search ||= url.search;
   const content = await readAddress(archive, options);
-  if (pin === undefined) verify(entry.digest, [digestOf(content)]);
+  if (pin === undefined) verify(remote, entry, [digestOf(content)]);
   if (content[0] !== 0x1f || content[1] !== 0x8b) throw failed('the download must be a packed chart');
   return { version, content };
 }
@@ -49,11 +51,16 @@ function indexOf(repository: URL, options: WebOptions, { indexes }: Access): Pro
   return index;
 }
 
-/** Compares a download with the index. A pinned chart is compared with its pin instead. */
-function verify(stated: string | undefined, found: readonly (string | undefined)[]): void {
+/** Compares a download with the index. A pinned chart is compared with its pin instead, which is the way around a stale index. */
+function verify(
+  remote: RemoteChart,
+  { version, digest: stated }: IndexEntry,
+  found: readonly (string | undefined)[],
+): void {
   if (stated === undefined || found.includes(`sha256:${stated}`)) return;
+  const pin = `${JSON.stringify(keyOf(remote))}: ${JSON.stringify({ version, digest: found[0] })}`;
   throw failed(
     `its archive has the digest ${found[0]}, but the index states ${JSON.stringify(stated)}`,
-    'try again; if the error stays, tell the owner of the repository',
+    `if the owner of the repository confirms this archive, add it to "remotes" in countersign.lock: ${pin}`,
   );
 }
