@@ -65,7 +65,7 @@ export function openFetching({ args, io, found, isSigned = false, ...how }: Fetc
         const result = read();
         await result.catch(() => undefined);
         const missing = remotes.missing();
-        if (missing.length > 0) isWanted ??= await isAgreed(missing.map(addressOf), args, io);
+        if (missing.length > 0) isWanted ??= await isAgreed([...new Set(missing.map(addressOf))], args, io);
         if (missing.length === 0 || isWanted !== true) {
           warn(remotes);
           return result;

@@ -9,6 +9,7 @@ import { refuseAliasBomb } from './aliases.ts';
 import {
   type Dependency,
   filesOfChart,
+  switchedOn,
   uncheckedOf,
   withAdded,
   withDependencies,
@@ -25,6 +26,7 @@ import { findNothing } from './remote.ts';
 import { type RenderTools, renderAndCompare, type SourceRendering, sendRequest } from './run.ts';
 import type { ChartSource, RenderedStream } from './source.ts';
 import { asFolder, MARKED_SUFFIX, traceChart } from './trace/index.ts';
+import { valuesToSearch } from './unfetched.ts';
 import { refuseInCrds, unseenInChart } from './unseen/index.ts';
 
 export const renderChart = async (chart: ChartSource, tools: RenderTools): Promise<RenderedStream> =>
@@ -131,6 +133,16 @@ export async function prepareChart(
         location: chart.foreign?.at ?? { file: join(chart.path, 'Chart.yaml'), line: 1, column: 1 },
       })),
     ],
+    unfetched: ({ lookups }) =>
+      switchedOn(gaps, lookups)
+        .filter(({ probe }) => probe !== undefined && chart.mayLack && chart.foreign === undefined)
+        .flatMap(({ dependency: { alias, at } }) => {
+          const steps = [...defaultSteps(parts, chart.path), ...helm.values];
+          return valuesToSearch(
+            { name: alias, namespace: helm.namespace, steps, below: alias, at },
+            options.yaml,
+          );
+        }),
     response: last.response,
     render: (now) => send(last.parts, last.helm, now),
     ...(!chart.refusesRepeatedKeys && { mayRepeatKeys: (named) => fetchedAt(named) !== undefined }),
@@ -174,6 +186,15 @@ const partBelow =
   (part: RenderFile): RenderFile => ({ ...part, path: join(folder, part.path) });
 
 const VALUES = 'values.yaml';
+
+const defaultSteps = (parts: readonly RenderFile[], chart: string): HelmJob['values'] =>
+  parts
+    .filter(({ path }) => path === VALUES)
+    .map(({ bytes }) => ({
+      kind: 'yaml',
+      name: join(chart, VALUES),
+      text: Buffer.from(bytes).toString('utf8'),
+    }));
 
 const withDefaults = (parts: readonly RenderFile[], values: RenderFile | undefined): readonly RenderFile[] =>
   values === undefined

@@ -9,6 +9,8 @@
 // - `thread` and `render_worker` run that program in a pool of threads, with a deadline and a memory limit (`memory`).
 //   `cache` keeps its answers.
 // - `failure/` turns messages of Helm and Kustomize into errors with a code, a location and a hint.
+// - `lacking` renders a fetched chart that needs a remote schema or a cluster. `unfetched` has rules search the values of a chart that is
+//   not fetched, which `patched` merges.
 // - `stable` finds objects that differ in each rendering. `placeholders` marks the values that a set leaves open.
 // - `trace/` finds the line of a template or values file behind a finding.
 // - `unseen/` warns about objects that a rendering does not show.
@@ -20,7 +22,7 @@
 
 export type { CacheSettings } from './cache.ts';
 export type { GitOpsOptions, Plan } from './gitops/context.ts';
-export { applicationsOf, partOf, planEach, planGitOps, withApplications } from './gitops/plan.ts';
+export { applicationsOf, planEach, planGitOps, unfetchedValuesOf, withApplications } from './gitops/plan.ts';
 export { renderPlan, uncheckedBy } from './gitops/run.ts';
 export type { ValueStep } from './program.ts';
 export {

@@ -40,9 +40,13 @@ export interface SourceRendering {
   readonly unseen: readonly string[];
   /** Tells what a response lacks. */
   readonly unchecked: (response: RenderResponse) => readonly UncheckedPart[];
+  /** The values for the charts that a response lacks. */
+  readonly unfetched?: (response: RenderResponse) => readonly Source[];
   /** The response for the time of the check, if the program has returned it already. */
   readonly response: RenderResponse | undefined;
   readonly render: (now: Date) => Promise<RenderResponse>;
+  /** Tells whether the output of a template, by Helm's path, may repeat a key. */
+  readonly mayRepeatKeys?: (named: string) => boolean;
   /** Set if `render` itself makes files that may differ with another time or other random numbers. */
   readonly hasUnsteadyInput?: boolean;
   /** Applies the changes that a controller makes to the result. */
@@ -59,12 +63,12 @@ export async function renderAndCompare(
   rendering: SourceRendering,
   { options, thread }: RenderTools,
 ): Promise<RenderedStream> {
-  const { path, nameOf, failure, finish, trace } = rendering;
+  const { path, nameOf, failure, finish, trace, mayRepeatKeys } = rendering;
   const at = async (now: Date, known?: RenderResponse): Promise<RenderResponse> => {
     const response = known ?? (await rendering.render(now));
     if (response.error !== undefined) throw failure(response.error);
     if (finish === undefined) return response;
-    const source = sourceOf(path, response, nameOf);
+    const source: Source = { ...sourceOf(path, response, nameOf), isDraft: true };
     return finish(response, {
       source,
       yaml: options.yaml,
@@ -78,12 +82,15 @@ export async function renderAndCompare(
   const response = await at(options.now, first);
   const isSteady = first.dependsOn === 'nothing' && rendering.hasUnsteadyInput !== true;
   const again = isSteady ? response : await at(new Date(options.now.getTime() + LATER_MS));
-  const { source, unstable } = settleRendering(
-    sourceOf(path, response, nameOf),
-    sourceOf(path, again, nameOf),
-    options.yaml,
-  );
+  const sourceWith = (one: RenderResponse): Source => ({
+    ...sourceOf(path, one, nameOf),
+    ...(mayRepeatKeys && {
+      mayRepeatKeysAt: (line) => mayRepeatKeys(one.origins.findLast((from) => from.line <= line)?.path ?? ''),
+    }),
+  });
+  const { source, unstable } = settleRendering(sourceWith(response), sourceWith(again), options.yaml);
   const unchecked = rendering.unchecked(response);
+  const unfetched = rendering.unfetched?.(response) ?? [];
   return {
     source: {
       ...source,
@@ -94,6 +101,7 @@ export async function renderAndCompare(
     warnings: [...rendering.unseen, ...warningsIn(response)],
     unstable,
     ...(unchecked.length > 0 && { unchecked }),
+    ...(unfetched.length > 0 && { unfetched }),
   };
 }
 

@@ -27,6 +27,8 @@ export interface RenderedStream {
   readonly unstable: readonly Finding[];
   /** What the stream lacks, such as a dependency that is not fetched. Absent: it is whole. */
   readonly unchecked?: readonly UncheckedPart[];
+  /** The values for the charts that it lacks, as streams for rules to search. Only with `mayLack`. */
+  readonly unfetched?: readonly Source[];
   /** The errors of an overlay that was built without the entries that fail. Only with `mayLack`; the caller must report them. */
   readonly unread?: readonly EngineError[];
 }

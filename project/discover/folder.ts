@@ -2,6 +2,7 @@
 // Turns the result of a folder search into sources to evaluate. Plain manifests are taken as they are; Helm charts, Kustomize overlays and
 // GitOps sources are rendered.
 import { dirname, resolve } from 'node:path';
+import type { Source } from '../../engine/index.ts';
 import { findNothing } from '../../engine/render/remote.ts';
 import { rootOf } from '../../engine/render/root.ts';
 import { chartRunsOf } from './chart_runs.ts';
@@ -74,9 +75,14 @@ export async function readFolder(
     reason !== 'unused' || !(done.covered.has(resolve(path)) || done.covered.has(dirname(resolve(path))));
   const [first] = unread;
   if (!mayLack && first !== undefined) throw first;
+  const unfetched = [
+    ...rendered.flatMap((one) => (one.source.isSpare ? [] : (one.unfetched ?? []))),
+    ...done.unfetched,
+    ...(installed?.unfetched ?? []),
+  ];
   return {
-    sources: [...done.files, ...rendered.map(({ source }) => source)],
-    warnings: [...warningsOf(rendered), ...done.warnings, ...(installed?.warnings ?? [])],
+    sources: [...done.files, ...rendered.map(({ source }) => source), ...numbered(unfetched)],
+    warnings: [...warningsOf(rendered), ...new Set(done.warnings), ...(installed?.warnings ?? [])],
     unstable: rendered.flatMap(({ unstable }) => unstable),
     unchecked: [
       ...rendered.flatMap((one) => one.unchecked ?? []),
@@ -91,3 +97,11 @@ export async function readFolder(
     },
   };
 }
+
+/** Findings refer to streams by name, and a release may have other values in each environment. */
+const numbered = (streams: readonly Source[]): readonly Source[] =>
+  [...Map.groupBy(streams, ({ name }) => name).values()].flatMap((same) =>
+    same.map((one, index) =>
+      index === 0 ? one : { ...one, name: one.name.replace(/\)$/, `, ${index + 1})`) },
+    ),
+  );

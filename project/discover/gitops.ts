@@ -8,20 +8,22 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import { EngineError, type Location, type Source } from '../../engine/index.ts';
+import { templatePositionOf } from '../../engine/location.ts';
 import { type Deliverer, type Document, readDocuments } from '../../engine/manifest/index.ts';
 import {
   applicationsOf,
   type GitOpsOptions,
   type Plan,
-  partOf,
   planEach,
   type RenderedStream,
   renderPlan,
+  unfetchedValuesOf,
 } from '../../engine/render/index.ts';
-import { isGitOpsSource } from '../../engine/render/recognise.ts';
+import { isGitOpsSource, partOf } from '../../engine/render/recognise.ts';
 import { type Cluster, nearestTo, objectsFor, turnOf } from './clusters.ts';
 import { mayBeGitOps } from './contents.ts';
 import { coveredBy } from './covered.ts';
+import { isWrittenIn } from './declared.ts';
 import {
   type Declared,
   errorOf,
@@ -47,6 +49,8 @@ export interface GitOpsRenderings {
   readonly covered: ReadonlySet<string>;
   /** The plain manifests that GitOps sources apply, once for each GitOps source. The search for files may have left them out. */
   readonly files: readonly Source[];
+  /** The values of generated Applications whose charts are not fetched. */
+  readonly unfetched: readonly Source[];
   readonly count: number;
 }
 
@@ -67,6 +71,7 @@ interface Work {
   readonly unchecked: UncheckedPart[];
   readonly covered: Set<string>;
   readonly files: Source[];
+  readonly unfetched: Source[];
   count: number;
 }
 
@@ -84,7 +89,10 @@ interface Job {
   readonly deliveredBy: Deliverer[];
   readonly place: Location;
   /** The streams that it applies, with the place that refers to them if they were fetched. */
-  readonly applied: Pick<Declared, 'stream' | 'fetchedAt' | 'isMixed'>[];
+  readonly applied: (Pick<Declared, 'stream' | 'fetchedAt' | 'isMixed'> & {
+    /** Tells whether the user has written a source that a fetched chart prints. */
+    readonly isOwn?: (document: Document) => boolean;
+  })[];
 }
 
 /** Finds and renders all GitOps sources: the outermost ones with all that they apply, and then the outermost of the rest. */
@@ -107,7 +115,7 @@ export async function renderSources(
   ];
   const work: Work = {
     ...{ by, direct, places, clusters: [], documents: new Map(), jobs: new Map(), covered: new Set() },
-    ...{ rendered: [], warnings: [], unread: [], unchecked: [], files: [], count: 0 },
+    ...{ rendered: [], warnings: [], unread: [], unchecked: [], files: [], unfetched: [], count: 0 },
     names: new Set(places.flatMap(({ streams }) => streams.map(({ name }) => name))),
   };
   const sourcesAt = ({ streams }: Place): readonly Document[] =>
@@ -136,9 +144,16 @@ function enter({ folder, streams }: Place, work: Work): readonly Pending[] {
 }
 
 /** Adds the objects of a stream to a cluster, and returns the GitOps sources among them that are new there. */
-function meet(held: Job['applied'][number], cluster: Cluster, depth: number, work: Work): readonly Pending[] {
+function meet(
+  { isOwn, ...held }: Job['applied'][number],
+  cluster: Cluster,
+  depth: number,
+  work: Work,
+): readonly Pending[] {
   for (const document of documentsOf(held.stream, work)) cluster.objects.add(document);
-  return unmet(sourcesIn(held.stream, work), { ...held, cluster, depth });
+  return sourcesIn(held.stream, work).flatMap((document) =>
+    unmet([document], { ...(isOwn?.(document) ? { stream: held.stream } : held), cluster, depth }),
+  );
 }
 
 function unmet(documents: readonly Document[], held: Omit<Pending, 'document'>): readonly Pending[] {
@@ -205,6 +220,8 @@ interface Planned extends Pending {
   readonly refusals: readonly EngineError[];
   /** The Applications of an ApplicationSet. */
   readonly generated?: readonly Document[];
+  /** The values for its charts that are not fetched. */
+  readonly unfetched?: readonly Source[];
   /** The objects of its cluster that are known so far. */
   readonly objects?: readonly Document[];
 }
@@ -230,6 +247,10 @@ async function plan(source: Pending, objects: readonly Document[], by: Rendering
     plans: planned.flatMap(({ plans }) => plans),
     refusals: [...planned.flatMap(({ refusal }) => refusal ?? []), ...set.refusals],
     generated: set.results,
+    unfetched:
+      by.mayLack && source.setAt !== undefined && planned.some(({ refusal }) => refusal !== undefined)
+        ? unfetchedValuesOf(document, stream, options)
+        : [],
     objects,
   };
 }
@@ -288,6 +309,7 @@ function take(source: Planned, results: readonly Result[], job: Job, work: Work)
   };
   const isHere = source.fetchedAt === undefined && pathsOf(document, root).some((path) => existsSync(path));
   for (const refusal of source.refusals) note(refusal, isPlanningError(refusal, isHere, mayLack));
+  for (const values of source.unfetched ?? []) work.unfetched.push(tracedInto(values, source));
   const before = work.rendered.length;
   for (const [index, plan] of source.plans.entries()) {
     const result = results[index];
@@ -309,6 +331,17 @@ function take(source: Planned, results: readonly Result[], job: Job, work: Work)
   }
   if (work.rendered.length > before) work.count += 1;
 }
+
+/** A value that is written in a rendering is in no file, so the place of the source stands for it. */
+const tracedInto = ({ trace, ...values }: Source, source: Planned): Source => ({
+  ...values,
+  referredAt: source.place,
+  trace: async (traced) => {
+    const found = (await trace?.(traced)) ?? traced.location;
+    const { file, line, column } = placed(templatePositionOf(found), source, source.place);
+    return { ...found, source: file, sourceLine: line, sourceColumn: column };
+  },
+});
 
 /** Takes plain manifests, which need no rendering. The search has found those of the repository, with the GitOps sources in them. */
 function takeFiles(files: readonly Source[], { place }: Planned, job: Job, work: Work): void {
@@ -335,7 +368,15 @@ function takeRendering(
   work.warnings.push(...(plan.warnings ?? []));
   const isFetched = isForeign(plan);
   const isMixed = !isFetched && (plan.source.included ?? []).some(({ foreign }) => foreign !== undefined);
-  job.applied.push({ stream: rendered.source, ...(isFetched && { fetchedAt: source.place }), isMixed });
+  const isOwn = (document: Document): boolean =>
+    plan.kind === 'chart' &&
+    source.fetchedAt === undefined &&
+    isWrittenIn(document, plan.source, work.by.yaml);
+  job.applied.push({
+    stream: rendered.source,
+    ...(isFetched && { fetchedAt: source.place, isOwn }),
+    isMixed,
+  });
   if (!isFetched) for (const path of coveredBy(plan, rendered, work.direct)) work.covered.add(path);
 }
 

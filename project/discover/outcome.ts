@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides whether a GitOps source that cannot be rendered is an error or a part that is not checked, and words both.
+import { existsSync } from 'node:fs';
 import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import { EngineError, type Location } from '../../engine/index.ts';
 import { isRemoteName, positionToEdit } from '../../engine/location.ts';
 import { type Document, locate, type Source } from '../../engine/manifest/index.ts';
 import { type Plan, uncheckedBy } from '../../engine/render/index.ts';
+import { isOfDownload } from '../../engine/render/remote.ts';
 
 /** A GitOps source with the stream that holds it. */
 export interface Declared {
@@ -31,8 +33,6 @@ export function refusalAt({ isMixed }: Declared, depth: number): EngineError | u
   });
 }
 
-const isOfDownload = ({ code }: EngineError): boolean => code === 'RENDER_FETCH' || code === 'RENDER_DIGEST';
-
 /**
  * Whether a source that cannot be planned is an error.
  * @param isHere whether the checked repository has the folder that the source names
@@ -48,12 +48,20 @@ export function isRenderingError(refusal: EngineError, plan: Plan, mayLack: bool
   if (isOfDownload(refusal) || plan.kind === 'files') return true;
   if (plan.source.foreign === undefined)
     // A folder of the repository is still evaluated without the source's patches. A chart without its values would give other objects.
-    return plan.kind === 'chart' || !mayLack;
+    return !mayLack || (plan.kind === 'chart' && !mayNeedUnknown(refusal, plan));
   if (refusal.code === 'RENDER_REMOTE' || refusal.code === 'RENDER_SOURCE') return false;
   // The failure may be due to what only the cluster knows: a value, or an API that the Project does not list.
   const isGuessed = plan.unknown !== undefined || refusal.hint?.includes('"apiVersions"') === true;
   return !(mayLack && isGuessed);
 }
+
+/** Whether a template of a chart's fetched dependency has failed, perhaps for a value that only the cluster has. */
+const mayNeedUnknown = ({ code, location }: EngineError, { unknown }: Plan): boolean =>
+  unknown !== undefined &&
+  code === 'RENDER_FAILED' &&
+  location !== undefined &&
+  /\/charts\/[^/]+\/templates\//.test(location.file) &&
+  !existsSync(location.file);
 
 /** The place in a file of the user that declares a source. */
 export async function placeOf({ document, stream, fetchedAt }: Declared): Promise<Location> {

@@ -15,7 +15,7 @@ function partsOf({ inputs, all, unread }: EvaluatedObjects): Parts {
   const files = new Set(all.map(({ file }) => file));
   const isChecked = (source: Source): boolean =>
     (source.origins !== undefined || files.has(source.name)) &&
-    source.isPartial !== true &&
+    (source.isPartial ?? source.isValues) !== true &&
     !names.has(source.name);
   const checked = inputs.sources.filter(isChecked).length;
   return {

@@ -4,6 +4,7 @@
 import { pointerOf } from '../../base/json/pointer.ts';
 import { decide } from '../../engine/evaluate/decide/decision.ts';
 import type { Decision, Finding, Source } from '../../engine/index.ts';
+import { positionToEdit } from '../../engine/location.ts';
 import { type Document, releaseValuesOf } from '../../engine/manifest/index.ts';
 
 /** The shipped rules that search values. Other rules may be about the values themselves. */
@@ -35,6 +36,14 @@ export function withoutRenderedValues(
     const isWhole = renderings.length > 0 && !isLacking && !renderings.some(({ isPartial }) => isPartial);
     return isWhole || renderings.some((one) => reported.has(`${rule} ${one.name}`));
   };
-  const findings = decision.findings.filter((one) => !isReplaced(one));
+  const values = new Set(sources.flatMap(({ name, isValues }) => (isValues ? [name] : [])));
+  const isInValues = ({ location }: Finding): boolean => values.has(location?.file ?? '');
+  const keyOf = ({ rule, location }: Finding): string =>
+    `${rule} ${JSON.stringify(location && positionToEdit(location))}`;
+  // A value that is written in the template of an ApplicationSet is reported there.
+  const others = new Set(decision.findings.filter((one) => !isInValues(one)).map(keyOf));
+  const findings = decision.findings.filter((one) =>
+    isInValues(one) ? ABOUT_PODS.test(one.rule) && !others.has(keyOf(one)) : !isReplaced(one),
+  );
   return findings.length === decision.findings.length ? decision : decide({ ...decision, findings });
 }

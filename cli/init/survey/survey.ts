@@ -123,7 +123,9 @@ async function readPart(directory: string, search: Search, by: ManifestReadOptio
   const read = contained && (await readFolder(directory, contained, by).catch(() => undefined));
   if (contained === undefined || read === undefined) return { sightings: [] };
   const pathOf = (path: string): string => repositoryPath(directory, path);
-  const sources = read.sources.map((source) => ({ source, ways: provenanceOf(source, pathOf) }));
+  const sources = read.sources
+    .filter(({ isValues }) => !isValues)
+    .map((source) => ({ source, ways: provenanceOf(source, pathOf) }));
   const sightings = sources.flatMap(({ source, ways }) =>
     sightingsIn(source, by.reader).flatMap((hints) => ways.map((way) => ({ ...way, ...hints }))),
   );

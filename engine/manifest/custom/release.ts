@@ -18,11 +18,15 @@ const argo = (spec: string): readonly string[] =>
   ['source', 'sources.*'].flatMap((source) =>
     ['valuesObject', 'values', 'parameters.*'].map((field) => `${spec}.${source}.helm.${field}`),
   );
+/** The kind under which a check presents the values of a chart that is not fetched. No cluster has it. */
+export const VALUES_KIND = { apiVersion: 'countersign.dev/v1alpha1', kind: 'ReleaseValues' } as const;
+
 const RANCHER = ['spec.values', 'spec.valuesContent', 'spec.set.*'];
 
 /** The places of values by `group/Kind`. `*` stands for each item. As the last key, it stands for assignments such as `a.b=true`. */
 const PLACES: ReadonlyMap<string, readonly string[]> = new Map([
   ['helm.toolkit.fluxcd.io/HelmRelease', ['spec.values']],
+  [`${groupOf(VALUES_KIND.apiVersion)}/${VALUES_KIND.kind}`, ['spec.values']],
   ['argoproj.io/Application', argo('spec')],
   ['argoproj.io/ApplicationSet', argo('spec.template.spec')],
   ['helm.cattle.io/HelmChart', RANCHER],
@@ -57,7 +61,11 @@ function follow(
 /** The values that one assignment sets. It is `{name, value}` in a list, or an entry of a map. */
 function assigned(at: readonly Key[], item: JsonValue): JsonValue {
   const name = textField(item, 'name') ?? String(at.at(-1));
-  const given = isObject(item) ? (fieldOf(item, 'value') ?? null) : item;
+  return assignedBy(name, isObject(item) ? (fieldOf(item, 'value') ?? null) : item);
+}
+
+/** The values that `--set NAME=VALUE` sets. */
+export function assignedBy(name: string, given: JsonValue): JsonValue {
   const keys = name.split(/\.|(?=\[\d+\])/, MAX_KEYS);
   return keys.reduceRight<JsonValue>(
     (inside, key) => (key.startsWith('[') ? [inside] : { [key]: inside }),

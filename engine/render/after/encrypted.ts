@@ -62,7 +62,7 @@ export function hideEncrypted(
     sops,
     warnings: [
       ...response.warnings,
-      `${MASK} stands for the encrypted values of Secret ${names.join(', ')}: only the cluster has the key`,
+      `${MASK} stands for the encrypted values of Secret ${[...new Set(names)].join(', ')}: only the cluster has the key`,
     ],
   };
 }

@@ -8,5 +8,5 @@
 // - `added` adds the charts that a helmfile names for a release.
 export { filesOfChart, withAdded } from './added.ts';
 export type { Dependency } from './list.ts';
-export { isProbe, uncheckedOf } from './missing.ts';
+export { isProbe, switchedOn, uncheckedOf } from './missing.ts';
 export { withDependencies } from './resolve.ts';

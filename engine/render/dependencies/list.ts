@@ -9,6 +9,8 @@ import type { RenderFile } from '../program.ts';
 
 export interface Dependency {
   readonly name: string;
+  /** The name under which the chart has it, and its values. */
+  readonly alias: string;
   /** The locked version, or else the version or range of the list. */
   readonly version: string;
   readonly repository: string;
@@ -48,6 +50,7 @@ export function listOf(
     const dependencies = (digestsOf(listed, locked).includes(digest) ? locked : listed).map(
       (entry, index) => ({
         name: textOf(entry, 'name'),
+        alias: textOf(listed[index], 'alias') || textOf(entry, 'name'),
         version: textOf(entry, 'version'),
         repository: textOf(entry, 'repository'),
         index,

@@ -48,20 +48,22 @@ export function withEmptyCharts(
 
 export const isProbe = (lookup: string): boolean => lookup.startsWith(PROBE);
 
+/** The gaps that the values of a chart do not switch off. `lookups` are those of its rendering. */
+export const switchedOn = (gaps: readonly Gap[], lookups: readonly string[]): readonly Gap[] =>
+  gaps.filter(
+    ({ probe }) =>
+      probe === undefined || lookups.length >= LOOKUPS_MAX || lookups.includes(`${PROBE} /${probe}`),
+  );
+
 /** Reports the gaps of the chart at `part`, except those that its values switch off. `lookups` are those of its rendering. */
 export const uncheckedOf = (
   part: string,
   gaps: readonly Gap[],
   lookups: readonly string[],
 ): readonly UncheckedPart[] =>
-  gaps
-    .filter(
-      ({ probe }) =>
-        probe === undefined || lookups.length >= LOOKUPS_MAX || lookups.includes(`${PROBE} /${probe}`),
-    )
-    .map(({ dependency, error }) => ({
-      part,
-      reason: `dependency ${error.message}`,
-      ...(error.hint === undefined ? {} : { remedy: error.hint }),
-      location: dependency.at,
-    }));
+  switchedOn(gaps, lookups).map(({ dependency, error }) => ({
+    part,
+    reason: `dependency ${error.message}`,
+    ...(error.hint === undefined ? {} : { remedy: error.hint }),
+    location: dependency.at,
+  }));

@@ -24,10 +24,12 @@ interface DependencyOptions {
 interface CompletedChart {
   readonly parts: readonly RenderFile[];
   readonly gaps: readonly Gap[];
+  readonly fetched: readonly Dependency[];
 }
 
 interface Work extends DependencyOptions {
   readonly gaps: Gap[];
+  readonly fetched: Dependency[];
 }
 
 /** A chart in `charts/`. `path` is its archive, or its folder with a slash at the end. */
@@ -51,11 +53,11 @@ export function withDependencies(
   path: string,
   options: DependencyOptions,
 ): CompletedChart {
-  const work: Work = { ...options, gaps: [] };
+  const work: Work = { ...options, gaps: [], fetched: [] };
   const completed = complete(parts, path, work, 0);
   const failed = work.gaps.find(({ error }) => error.code !== 'RENDER_REMOTE');
   if (failed !== undefined) throw failed.error;
-  return { parts: completed, gaps: work.gaps };
+  return { parts: completed, gaps: work.gaps, fetched: work.fetched };
 }
 
 function complete(
@@ -90,6 +92,7 @@ function complete(
     }
     if (stale !== undefined && charts.delete(stale.path))
       note(dependency, replaced(stale, dependency), false);
+    if (isRemote(dependency)) work.fetched.push(dependency);
     // Aliases may name one chart several times.
     if (added.has(found.key)) continue;
     added.add(found.key);

@@ -36,6 +36,9 @@ const KINDS: readonly KnownFailure[] = [
   },
 ];
 
+export const API_HINT =
+  'if the chart needs an API of your cluster, list it under "apiVersions" of the environment, or pass --api-versions';
+
 /** Hints for messages of Helm alone. A template that needs an API says so in words of its own, which name the API or a CRD. */
 const HELM_KINDS: readonly KnownFailure[] = [
   ...KINDS,
@@ -43,7 +46,7 @@ const HELM_KINDS: readonly KnownFailure[] = [
     pattern:
       /^execution error at \([^)]*\): .*(?:\bCRDs?\b|CustomResourceDefinition|api-?versions|\.(?:io|com|dev|sh)\/v\d)/is,
     code: 'RENDER_FAILED',
-    hint: 'if the chart needs an API of your cluster, list it under "apiVersions" of the environment, or pass --api-versions',
+    hint: API_HINT,
   },
 ];
 
@@ -121,6 +124,7 @@ export interface KustomizationFile {
 const QUOTED: readonly RegExp[] = [
   /unknown field "([^"]+)"/,
   /accumulating \w+ from '([^']+)'/,
+  /builtin Patch(StrategicMerge|Json6902)Transformer with config/,
   /'([^']+)'/,
   /"([^"]+)"/,
 ];

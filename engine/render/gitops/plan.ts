@@ -10,7 +10,7 @@ import { type Document, readDocuments, type Source } from '../../manifest/index.
 import { openRootedReader } from '../folder.ts';
 import { isGitOpsSource } from '../recognise.ts';
 import { isBelow, shownPath } from '../root.ts';
-import { argoApplication } from './argo/application.ts';
+import { argoApplication, unfetchedValues } from './argo/application.ts';
 import { allOf, eachOf, type Outcomes, settled } from './argo/each.ts';
 import { generateApplications, isApplicationSet } from './argo/set/applications.ts';
 import type { TemplateRenderer } from './argo/set/fill.ts';
@@ -27,23 +27,25 @@ const ARGO = 'argoproj.io/';
  * Plans the Flux Kustomizations, HelmReleases and Argo CD Applications of a file, in their order. They can refer to ConfigMaps and Secrets
  * in the same file. `object` is the kind and name of the source that a plan is for.
  * @param documents the objects of the file. Those of {@link withApplications} include what its ApplicationSets generate
+ * @param onRefusal gets the errors of single sources, unless no source has a plan. Absent: they are thrown
  * @throws {EngineError} RENDER_SOURCE | RENDER_REMOTE, with the place; INPUT_*
  */
 export function planGitOps(
   source: Source,
   options: GitOpsOptions,
   documents = readDocuments([source], options.yaml),
+  onRefusal?: (refusal: EngineError) => void,
 ): readonly (Plan & { readonly object: string })[] {
   const context = contextOf(options, documents);
-  const plans = allOf(
-    eachOf(documents, (document) =>
-      allOf(plansOf(document, specOf(document, source), context)).map((plan) => ({
-        ...plan,
-        object: `${document.id?.kind} ${document.id?.name}`,
-      })),
-    ),
+  const outcomes = eachOf(documents, (document) =>
+    allOf(plansOf(document, specOf(document, source), context)).map((plan) => ({
+      ...plan,
+      object: `${document.id?.kind} ${document.id?.name}`,
+    })),
   );
-  if (plans.length > 0) return plans;
+  if (onRefusal === undefined || outcomes.results.length === 0) allOf(outcomes);
+  else outcomes.refusals.forEach(onRefusal);
+  if (outcomes.results.length > 0) return outcomes.results;
   throw new EngineError(
     'RENDER_SOURCE',
     `${JSON.stringify(source.name)} contains no Flux Kustomization, HelmRelease or Argo CD Application`,
@@ -73,6 +75,14 @@ export const applicationsOf = async (
   isApplicationSet(document)
     ? generateApplications(document, source, contextOf(options, []), renderer)
     : { results: [], refusals: [] };
+
+/** The values that a generated Application has for charts that are not fetched. Rules see only its ApplicationSet. */
+export const unfetchedValuesOf = (
+  application: Document,
+  source: Source,
+  options: GitOpsOptions,
+): readonly Source[] =>
+  eachOf([application], (one) => unfetchedValues(specOf(one, source), contextOf(options, []))).results;
 
 /** The plans of one GitOps source, or the reason why it has none. An Application has one more entry for each source that fails. */
 export interface SourcePlans {
@@ -139,10 +149,6 @@ function refuseRead(): never {
     },
   );
 }
-
-/** The name of a GitOps source as a part of a check, such as `HelmRelease media/plex`. */
-export const partOf = ({ id }: Document): string =>
-  `${id?.kind ?? ''} ${id?.namespace === undefined ? '' : `${id.namespace}/`}${id?.name ?? ''}`;
 
 /** An ApplicationSet has no plans of its own: the Applications that it generates have them. */
 function plansOf({ id }: Document, spec: SpecNode, context: GitOpsContext): Outcomes<Plan> {

@@ -23,7 +23,7 @@ type Keys = readonly string[];
 const TEXTS = /^(?:env|extraEnv|envVars|extraEnvVars|args|extraArgs|data|stringData|\w*annotations)$/i;
 /** The ends of the keys of names, hosts, addresses, credentials and sizes of volumes. */
 const HARMLESS =
-  /(?:^name|hosts?|hostnames?|dnsNames|dnsZones|commonName|domains?|domainFilters|fqdn|urls?|uri|endpoint|server|issuer|email|user|username|password|token|secret|secretName|key|clientId|timezone|schedule|loadBalancerIP|storage|capacity|storageClass|storageClassName|accessModes)$/i;
+  /(?:^name|hosts?|hostnames?|dnsNames?|dnsZones|clusterName|href|commonName|domains?|domainFilters|fqdn|urls?|uri|endpoint|server|issuer|email|user|username|password|token|secret|secretName|key|clientId|timezone|schedule|loadBalancerIP|storage|capacity|storageClass|storageClassName|accessModes)$/i;
 /** Keys that decide what runs and with which rights. Nothing at or below them is harmless. */
 const DECIDING =
   /image|registry|repository|security|privileg|apparmor|seccomp|role|subject|rbac|serviceaccount|hostpath|sourceRef|chart|fluxcd\.io|argoproj\.io|helm\.sh|countersign/i;

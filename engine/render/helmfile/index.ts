@@ -12,6 +12,6 @@
 export { type HelmfileContext, placed } from './context.ts';
 export { textAt } from './entry.ts';
 export { type Gap, GapError } from './gaps.ts';
-export { planRelease, type ReleasePlan } from './plan.ts';
+export { planRelease, type ReleasePlan, unfetchedValuesOf } from './plan.ts';
 export { type Listed, listReleases } from './releases.ts';
 export { explainedBy } from './state.ts';

@@ -14,9 +14,11 @@ import { kustomizeFailure, type ToUserPath } from '../failure/tool.ts';
 import type { KustomizeAfter, RenderRequest, RenderResponse } from '../program.ts';
 import { KUSTOMIZATIONS } from '../recognise.ts';
 import { findNothing } from '../remote.ts';
+import { isBelow, realPath, shownPath } from '../root.ts';
 import { type RenderTools, renderAndCompare, sendRequest, sourceOf } from '../run.ts';
 import type { KustomizeSource, RenderedStream } from '../source.ts';
 import { besideKustomize } from '../unseen/index.ts';
+import { unfetchedIn } from './chart_source.ts';
 import { type Collection, collect, emptyCollection, supply } from './collect.ts';
 import { type InflatedChart, inflate, inflateAll } from './inflate.ts';
 import { type Entry, rewrite } from './kustomization.ts';
@@ -57,9 +59,16 @@ export async function renderKustomize(folder: KustomizeSource, tools: RenderTool
     failed[0] ??
     failureOf(build, response?.error ?? '');
   const rest = folder.mayLack ? await renderRest(build, error) : undefined;
+  const unfetched = folder.mayLack ? unfetchedIn(into, folder) : [];
+  if (unfetched.length > 0) return { ...(rest ?? withoutObjects(folder, failed)), unfetched };
   if (rest === undefined) throw error;
   return rest;
 }
+
+const withoutObjects = ({ path }: KustomizeSource, unread: readonly EngineError[]): RenderedStream => ({
+  source: { name: path, bytes: new Uint8Array(), origins: [], isPartial: true },
+  ...{ warnings: [], unstable: [], unread },
+});
 
 function collectTop({ edit }: KustomizeSource, into: Collection): void {
   const { sandbox } = into;
@@ -152,14 +161,21 @@ function failureOf({ folder, into: { sandbox, originals } }: Build, message: str
   for (const [copy, original] of originals) text = text.replaceAll(`'${copy}'`, () => `'${original}'`);
   text = sandbox.shown(text);
   const files = [...sandbox.files.values()].filter((one) => sandbox.referenceTo(one.path) === undefined);
+  const shown = folder.foreign === undefined ? withShownPaths(text, folder.root) : text;
   return (
     explainKustomizeFailure(
       text,
       files.map((one) => ({ ...one, path: sandbox.onDisk(one.path) })),
       sandbox.absent,
-    ) ?? kustomizeFailure({ path: folder.path, file }, text, (named) => posix.join(folder.path, named))
+    ) ?? kustomizeFailure({ path: folder.path, file }, shown, (named) => posix.join(folder.path, named))
   );
 }
+
+/** Kustomize knows the files of the repository by their absolute paths. */
+const withShownPaths = (message: string, root: string): string =>
+  message.replaceAll(/(?<=^|[\s'"])\/[^\s'":]+/g, (path) =>
+    isBelow(path, realPath(root)) ? shownPath(path) : path,
+  );
 
 /** Compares a build with a second one if a chart may be random, checks Flux's common metadata, and masks Secrets that SOPS encrypted. */
 function finished(build: Build, variant: Variant, response: RenderResponse): Promise<RenderedStream> {
@@ -176,7 +192,7 @@ function finished(build: Build, variant: Variant, response: RenderResponse): Pro
     // Builds again without Flux's variables, which could hide an encrypted value.
     const before = await by.send(requestOf(build, { ...variant, after: {} }));
     if (before.error !== undefined) throw failure(before.error);
-    return hideEncrypted(built, sourceOf(folder.path, before, nameOf), by);
+    return hideEncrypted(built, { ...sourceOf(folder.path, before, nameOf), isDraft: true }, by);
   };
   const beside = sandbox.read(sandbox.top, (reader) => besideKustomize(folder.path, sandbox.files, reader));
   return renderAndCompare(

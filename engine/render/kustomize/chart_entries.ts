@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the charts of a kustomization: `helmCharts`, `helmGlobals`, and the old `helmChartInflationGenerator`.
+// Reads the charts of a kustomization: `helmCharts`, `helmGlobals`, the old `helmChartInflationGenerator`, and that generator
+// under `generators`.
 import { join } from 'node:path';
 import type { SpecNode } from '../gitops/spec.ts';
 import { type Entry, fieldIn } from './kustomization.ts';
@@ -21,10 +22,10 @@ const FIELDS = {
 /** Kustomize accepts these in the old form, and uses only `chartHome`. */
 const ONLY_OLD = ['chartHome', 'chartRepoName', 'helmBin', 'helmHome', 'releaseNamespace', 'extraArgs'];
 
-type ChartEntry = Pick<Entry, 'field' | 'node'>;
+type ChartEntry = Pick<Entry, 'field' | 'node' | 'isGenerator'>;
 
-export const isChartEntry = ({ field, node }: ChartEntry): boolean =>
-  (field === 'helmcharts' || field === OLD) && node.isPresent;
+export const isChartEntry = ({ field, node, isGenerator }: ChartEntry): boolean =>
+  (isGenerator || field === 'helmcharts' || field === OLD) && node.isPresent;
 
 /** Returns the function that finds a field of an entry by its current name. */
 export const chartFields =
@@ -33,7 +34,8 @@ export const chartFields =
     fieldIn(node, field === OLD ? FIELDS[name] : name);
 
 /** @throws {EngineError} RENDER_SOURCE for a field that Kustomize refuses */
-export function refuseUnknownFields({ field, node }: ChartEntry): void {
+export function refuseUnknownFields({ field, node, isGenerator }: ChartEntry): void {
+  if (isGenerator) return;
   const names = field === OLD ? [...Object.values(FIELDS), ...ONLY_OLD] : Object.keys(FIELDS);
   const unknown = node.keys().find((key) => !names.some((name) => name.toLowerCase() === key.toLowerCase()));
   if (unknown !== undefined)
@@ -46,7 +48,7 @@ export function refuseUnknownFields({ field, node }: ChartEntry): void {
  */
 export function chartFolderOf(entry: ChartEntry, fields: SpecNode): string {
   const field = chartFields(entry);
-  const globals = fieldIn(fields, 'helmGlobals');
+  const globals = entry.isGenerator ? entry.node : fieldIn(fields, 'helmGlobals');
   const homes = (globals.isPresent ? [globals] : fieldIn(fields, OLD).list()).map((one) =>
     fieldIn(one, 'chartHome').text(),
   );

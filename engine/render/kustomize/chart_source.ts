@@ -2,14 +2,16 @@
 // Finds the chart and the values of an entry of `helmCharts`, as Kustomize's HelmChartInflationGenerator does.
 import { join, resolve } from 'node:path';
 import { EngineError } from '../../error.ts';
-import { isObject } from '../../manifest/index.ts';
+import { isObject, type Source } from '../../manifest/index.ts';
 import { OUTSIDE_HINT } from '../failure/tool.ts';
 import { openRootedReader, unpacked } from '../folder.ts';
+import { eachOf } from '../gitops/argo/each.ts';
 import type { SpecNode } from '../gitops/spec.ts';
 import type { HelmJob, ValueStep } from '../program.ts';
 import { isBelow } from '../root.ts';
 import type { ChartSource, KustomizeSource } from '../source.ts';
 import { decodeValuesFile } from '../text.ts';
+import { valuesToSearch } from '../unfetched.ts';
 import { fileAt } from './address.ts';
 import { chartFields, chartFolderOf, refuseUnknownFields } from './chart_entries.ts';
 import type { Collection } from './collect.ts';
@@ -62,6 +64,24 @@ export function chartSourceOf(entry: Entry, into: Collection, folder: KustomizeS
   return { ...chart, job, valuesSlot: field('valuesInline').slot() };
 }
 
+/** The values of each entry of the user whose chart is not fetched, as far as they can be read. */
+export function unfetchedIn(into: Collection, folder: KustomizeSource): readonly Source[] {
+  const entries = [...into.charts.keys()].filter(
+    (entry) =>
+      into.failed.get(entry)?.code === 'RENDER_REMOTE' &&
+      (folder.foreign ?? entry.of.mount.foreign) === undefined,
+  );
+  return eachOf(entries, (entry) => {
+    const [lookup, field] = [{ entry, into, folder }, chartFields(entry)];
+    const read = (files: readonly SpecNode[]) => eachOf(files, (one) => [valuesFile(one, lookup)]).results;
+    const { values } = withInline(read([field('valuesFile')])[0], lookup);
+    const steps = [...values, ...read(field('additionalValuesFiles').list())];
+    const name = field('releaseName').text() || field('name').requiredText();
+    const namespace = field('namespace').text() || into.charts.get(entry);
+    return valuesToSearch({ name, namespace, steps, at: placeOf(entry) }, into.yaml);
+  }).results;
+}
+
 /** The chart, local or fetched. `ownValues` reads its values.yaml, which Kustomize passes to Helm if the entry names no other file. */
 function chartOf(
   lookup: Lookup,
@@ -100,7 +120,7 @@ function chartOf(
     const bytes = files.find((file) => /^chart\/[^/]+\/values\.yaml$/.test(file.path))?.bytes;
     return bytes && stepOf(`${name}/values.yaml`, bytes);
   };
-  return { path, root, foreign: { name, at }, ownValues };
+  return { path, root, foreign: { name, at }, ownValues, ...(folder.mayLack && { mayLack: true }) };
 }
 
 const stepOf = (name: string, bytes: Uint8Array): ValueStep => ({

@@ -73,7 +73,7 @@ export function collect(folder: string, into: Collection, inherited: Inherited):
     if (document === undefined || !isObject(document.value)) continue;
     const fields = new SpecNode(document, source, document.value, '');
     const file: KustomizationFile = { path, folder, mount: sandbox.mountOf(path), fields, entries: [] };
-    file.entries.push(...entriesOf(file));
+    file.entries.push(...entriesOf(file).flatMap((entry) => chartsOf(entry, into) ?? entry));
     into.kustomizations.push(file);
     const own = fieldIn(fields, 'namespace').value;
     const hasOwn = typeof own === 'string' && own !== '' && !inherited.isForced;
@@ -85,6 +85,26 @@ export function collect(folder: string, into: Collection, inherited: Inherited):
   }
 }
 
+/** One entry for each chart, if an entry of `generators` configures only HelmChartInflationGenerators, in a file or inline. */
+function chartsOf(entry: Entry, { sandbox, yaml }: Collection): readonly Entry[] | undefined {
+  const { field, value, node, of } = entry;
+  if (field !== 'generators' || typeof value !== 'string') return undefined;
+  const path = resolve(of.folder, value);
+  const isFile =
+    !value.includes('\n') && isBelow(path, of.folder) && quietly(() => sandbox.kindOf(path)) === 'file';
+  const source = { name: sandbox.nameOf(path), bytes: isFile ? sandbox.take(path) : Buffer.from(value) };
+  const documents = tryReadDocuments(source, yaml);
+  if (
+    !documents?.every(({ id }) => id?.apiVersion === 'builtin' && id.kind === 'HelmChartInflationGenerator')
+  )
+    return undefined;
+  return documents.map((one) => ({
+    ...entry,
+    node: isFile ? new SpecNode(one, source, one.value, '') : node.standingFor(one.value),
+    isGenerator: true,
+  }));
+}
+
 /** The fields whose items may be folders or remote bases. */
 const OF_FOLDERS = /^(?:resources|bases|components|generators|transformers|validators)$/;
 /** The strings at which Kustomize loads a file, also from a URL, as the field and the keys below it. */
@@ -92,7 +112,9 @@ const OF_FILES =
   /^(?:resources|bases|generators|transformers|validators|crds|configurations|patchesstrategicmerge|(?:openapi|patches|patchesjson6902|replacements)\/path|(?:configmap|secret)generator\/(?:files|envs|env))$/;
 
 function collectEntry(entry: Entry, into: Collection, inherited: Inherited): void {
-  if (isChartEntry(entry)) {
+  // Only `helmCharts` inherit the namespace of a kustomization.
+  if (entry.isGenerator) into.charts.set(entry, '');
+  else if (isChartEntry(entry)) {
     into.charts.set(entry, inherited.namespace);
     if (!fieldIn(entry.node, 'namespace').value) inherited.isUsed = true;
   }

@@ -24,6 +24,8 @@ export interface Entry {
   readonly node: SpecNode;
   /** The value that Kustomize gets. */
   value: JsonValue;
+  /** Set for a HelmChartInflationGenerator under `generators`. `node` is then its configuration. */
+  readonly isGenerator?: true;
   /** Set for a chart: the component with its objects, which Kustomize gets instead. */
   component?: string;
 }

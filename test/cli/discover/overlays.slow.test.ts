@@ -2,6 +2,7 @@
 // What a check makes of overlays with charts, remote bases, and files outside their folder.
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { makePlace, type RenderFolder } from '../../engine/render/place.ts';
+import { application } from '../../engine/render/plans.ts';
 import { countersign } from '../world.ts';
 
 jest.setTimeout(120_000);
@@ -70,4 +71,46 @@ it('an overlay reads a file outside its folder only in a repository of Flux', as
     said: expect.stringContaining('LoadRestrictionsNone'),
   });
   expect(await check({ ...files, 'flux.yaml': flux })).toMatchObject({ exit: 1, isFound: true });
+});
+
+const chartIn = (folder: string) => ({
+  [`${folder}/web/Chart.yaml`]: '{apiVersion: v2, name: web, version: 1.0.0}',
+  [`${folder}/web/values.yaml`]: 'shared: false',
+  [`${folder}/web/templates/pod.yaml`]: podWith('{{ .Values.shared }}'),
+});
+
+it('a HelmChartInflationGenerator under generators is rendered', async () => {
+  const files = {
+    'app/kustomization.yaml': 'generators: [chart.yaml]',
+    'app/chart.yaml':
+      'apiVersion: builtin\nkind: HelmChartInflationGenerator\nmetadata: {name: a}\nname: web\nchartHome: own\nvaluesInline: {shared: true}\n',
+    ...chartIn('app/own'),
+  };
+  expect(await check(files, 'app')).toMatchObject({ exit: 1, isFound: true });
+});
+
+it.each([
+  ['kustomize build --enable-helm', false],
+  ['kustomize build --enable-helm | envsubst', true],
+])('an Application whose plugin runs "%s" is left unchecked: %s', async (command, isUnchecked) => {
+  const plugin = `apiVersion: argoproj.io/v1alpha1\nkind: ConfigManagementPlugin\nmetadata: {name: build}\nspec: {generate: {command: [sh, -c], args: ["${command}"]}}`;
+  const { isFound, said } = await check({
+    'plugins.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: plugins}\ndata: {a: ${JSON.stringify(plugin)}}\n`,
+    'app.yaml': application('{path: app, plugin: {name: build}}'),
+    'app/kustomization.yaml': 'resources: [pod.yaml]',
+    'app/pod.yaml': podWith('true'),
+  });
+  expect([isFound, said.includes('runs a program')]).toEqual([true, isUnchecked]);
+});
+
+it('a missing resource is named by its relative path, at the line of the kustomization that lists it', async () => {
+  const { exit, said } = await check({
+    'app/kustomization.yaml': 'resources: [../base, pod.yaml]',
+    'app/pod.yaml': podWith('false'),
+    'base/kustomization.yaml': 'resources:\n  - release.yaml\n',
+  });
+  expect(exit).toBe(3);
+  expect(said).toMatch(
+    /base\/kustomization.yaml:2:5.*the resource "[^/"][^"]*\/base\/release.yaml" does not exist/s,
+  );
 });

@@ -34,6 +34,12 @@ const place = makePlace({
   'files/UPPER.YAML': MAP,
   'files/deep/map.yaml': MAP,
   'files/deep/other.yml': MAP,
+  ...{
+    'envs/a.yaml': 'in: a',
+    'envs/b.yaml': 'in: b',
+    'envs/z.yaml': 'in: z',
+    'envs/more/c.yaml': 'in: more',
+  },
   'jsonnet/map.yaml': MAP,
   'jsonnet/web.jsonnet': '{}',
 });
@@ -242,6 +248,12 @@ describe('values of a chart', () => {
     ]);
   });
 
+  it('come from the files that a pattern matches, in the order of Argo CD', () => {
+    const [one] = plan('{path: web, helm: {valueFiles: ["/envs/**/*.yaml", /envs/a.yaml]}}');
+    const steps = one?.kind === 'chart' ? one.source.job.values : [];
+    expect(steps.map(({ text }) => text)).toEqual(['in: b', 'in: z', 'in: more', 'in: a']);
+  });
+
   it('come from files of the folder and of the repository', () => {
     const files = '[{name: a, path: "a,b.yaml"}, {name: b, path: /files/map.yaml}]';
     const [a = '', b = ''] = valuesOf(plan(`{path: web, helm: {fileParameters: ${files}}}`));
@@ -250,7 +262,8 @@ describe('values of a chart', () => {
   });
 
   it.each([
-    ['["*.yaml"]', 'is a pattern'],
+    ['["*.yaml"], ignoreMissingValueFiles: true', 'is a pattern'],
+    ['["none/*.yaml"]', 'matches no file'],
     ['["a,b.yaml", "./a,b.yaml"]', 'is listed twice'],
   ])('from the files %s are refused', (files, message) => {
     expect(refused(() => plan(`{path: web, helm: {valueFiles: ${files}}}`))).toMatchObject({

@@ -46,6 +46,9 @@ const cache = makePlace({
       ],
     ]),
   ),
+  'oci_r.example_web_apps/Chart.yaml': 'apiVersion: v2\nname: web\nversion: 1.0.0\n',
+  'oci_r.example_web_apps/templates/a.yaml': `{{- if .Values.addsHelm }}{{ $_ := set .Values.apps.own "helm" dict }}{{ end }}
+${object('argoproj.io/v1alpha1', 'Application', 'own', 'spec: {source: {{ toJson .Values.apps.own }} }')}`,
   'https_git.example_team_refs_tags_v1/app/release.yaml': chartAt('1') + release(),
   'https_git.example_team_refs_tags_v1/app/ignored.yaml': pod('{ignored: true}'),
   'https_git.example_team_refs_tags_v1/plain/pod.yaml': pod('{team: true}'),
@@ -168,6 +171,29 @@ describe('a Flux repository', () => {
     expect(await read({ 'web.yaml': chartAt('1') + release('values: {monitor: true}') })).toEqual({
       ...whole(),
       unchecked: [expect.stringContaining('install monitoring.coreos.com/v1 first')],
+    });
+  });
+
+  it('replaces a variable in a name before the name is validated', async () => {
+    const more = 'decryption: {provider: sops}, postBuild: {substitute: {HOST: a.b}}';
+    const files = {
+      'ks.yaml': applies('app', './app', more),
+      'app/kustomization.yaml': 'resources: [pod.yaml]',
+      'app/pod.yaml': object('v1', 'Pod', `"${variable('HOST/./-')}"`, 'spec: {}'),
+    };
+    expect(await read(files)).toEqual(whole({}));
+  });
+
+  it('lets an Application of a fetched chart read the repository only if the user has written its source', async () => {
+    const files = (values: string) => ({
+      'web.yaml': chartAt('apps') + release(`values: {apps: {own: {path: own}}${values}}`),
+      'own/kustomization.yaml': 'resources: [pod.yaml]',
+      'own/pod.yaml': pod('{}'),
+    });
+    expect(await read(files(''))).toEqual(whole({}));
+    expect(await read(files(', addsHelm: true'))).toEqual({
+      ...whole({}),
+      unchecked: [expect.stringContaining('may not read this repository')],
     });
   });
 

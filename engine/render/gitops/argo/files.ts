@@ -4,10 +4,11 @@ import { existsSync } from 'node:fs';
 import { basename, join, posix, relative } from 'node:path';
 import { EngineError } from '../../../error.ts';
 import type { Source } from '../../../manifest/index.ts';
-import { openRootedReader, unpacked } from '../../folder.ts';
+import { type FolderTraversal, openRootedReader, unpacked } from '../../folder.ts';
 import type { SpecNode } from '../spec.ts';
 import { type BuildEnvironment, expanded } from './environment.ts';
 import { isUrl, type Repository, refuseMissing } from './repository.ts';
+import { patternOf } from './set/pattern.ts';
 
 /** What the names of files in a source refer to. */
 export interface FileScope {
@@ -26,6 +27,8 @@ export interface NamedFile {
   readonly exists: boolean;
   /** @throws {EngineError} if it is missing */
   read(): Uint8Array;
+  /** The paths of the files below it, if it is a folder. */
+  below?(entered: FolderTraversal): readonly string[];
 }
 
 /** Splits `$ref/path`. Both parts are empty for any other text. */
@@ -52,6 +55,22 @@ export function fileAt(field: SpecNode, scope: FileScope, repository: Repository
   return onDisk(field, join(scope.path, name), repository);
 }
 
+/** The files that a pattern matches, in Argo CD's order: by name, and the files of a folder before its subfolders. */
+export function filesMatching(
+  field: SpecNode,
+  scope: FileScope,
+  repository: Repository,
+): readonly NamedFile[] {
+  const [, folder = '', rest = ''] = /^([^*?[]*\/)?(.*)$/s.exec(field.requiredText()) ?? [];
+  const at = (path: string): NamedFile => fileAt(field.standingFor(path), scope, repository);
+  const pattern = patternOf(field.standingFor(expanded(field, scope.environment, rest)), 'doublestar');
+  const keyOf = (path: string): string => path.replace(/[^/]*$/, '\0$&').replaceAll('/', '\x01');
+  return (at(folder || '.').below?.(pattern.depth > 1 ? 'all' : 'none') ?? [])
+    .filter((path) => pattern.matches(path))
+    .sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
+    .map((path) => at(folder + path.replaceAll('$', '$$$$')));
+}
+
 const inRepository = (field: SpecNode, path: string, repository: Repository): NamedFile =>
   onDisk(field, repository.below(field, path), repository);
 
@@ -66,7 +85,13 @@ function onDisk(field: SpecNode, path: string, repository: Repository): NamedFil
       hint: 'correct the path, or set "helm.ignoreMissingValueFiles" to true',
     });
   };
-  return { name: repository.shown(path), isForeign: foreign !== undefined, exists, read };
+  return {
+    name: repository.shown(path),
+    isForeign: foreign !== undefined,
+    exists,
+    read,
+    below: (entered) => (exists ? repository.files(path, entered) : []),
+  };
 }
 
 function atUrl(field: SpecNode, url: string, { find }: Repository): NamedFile {
@@ -79,12 +104,15 @@ function inArchive(field: SpecNode, written: string, archive: string, repository
   const path = posix.join('.', written);
   const chart = repository.shown(archive);
   if (path.startsWith('../')) return field.refuse(`is outside the chart ${JSON.stringify(chart)}`);
-  const file = filesOfArchive(archive, repository).find(({ name }) => name === path);
+  const files = filesOfArchive(archive, repository);
+  const file = files.find(({ name }) => name === path);
   return {
     name: `${chart}/${path}`,
     isForeign: true,
     exists: file !== undefined,
     read: () => file?.bytes ?? refuseMissing(field, path, chart),
+    below: () =>
+      files.map(({ name }) => posix.relative(path, name)).filter((name) => !name.startsWith('../')),
   };
 }
 

@@ -5,9 +5,9 @@ import type { ValueStep } from '../../program.ts';
 import { decodeValuesFile } from '../../text.ts';
 import type { Plan } from '../context.ts';
 import type { SpecNode } from '../spec.ts';
-import { allOf, eachOf } from './each.ts';
+import { allOf, eachOf, type Outcomes } from './each.ts';
 import { type BuildEnvironment, expanded } from './environment.ts';
-import { type FileScope, fileAt, type NamedFile } from './files.ts';
+import { type FileScope, fileAt, filesMatching, type NamedFile, referenceIn } from './files.ts';
 import { foreignAt, isUrl, type Repository, stated } from './repository.ts';
 
 /** The data that all sources of an Application share, with the path of the chart of this source. */
@@ -41,7 +41,7 @@ export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, reposit
   helm.allowOnly(HELM_FIELDS, ['version', 'passCredentials']);
   const kubeVersion = stated(helm.at('kubeVersion'));
   const apiVersions = helm.at('apiVersions').texts();
-  const files = valueFiles(helm, settings, repository);
+  const files = allOf(valueFiles(helm, settings, repository));
   const given = fileParametersOf(helm.at('fileParameters'), settings, repository);
   return {
     kind: 'chart',
@@ -72,24 +72,65 @@ export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, reposit
 }
 
 /** Reads `valueFiles` in their order. Each becomes a `ValueStep`: one change of the chart's values, which later steps override. */
-function valueFiles(helm: SpecNode, scope: FileScope, repository: Repository): readonly ValueStep[] {
+function valueFiles(
+  helm: SpecNode,
+  scope: FileScope,
+  repository: Repository,
+  fields = helm.at('valueFiles').list(),
+): Outcomes<ValueStep> {
   const mayMiss = helm.at('ignoreMissingValueFiles').flag();
   const seen = new Set<string>();
+  const plain = eachOf(fields, (field) => (isPattern(field) ? [] : [fileAt(field, scope, repository).name]));
+  const stepOf = (field: SpecNode, { name, isForeign, read }: NamedFile): ValueStep => {
+    seen.add(name);
+    const text = decodeValuesFile(name, read());
+    return { kind: 'yaml', name, text, ...(isForeign && { locate: () => field.location() }) };
+  };
+  const matchedBy = (field: SpecNode): readonly ValueStep[] => {
+    const files = filesMatching(field, scope, repository);
+    if (!mayMiss && files.length === 0) field.refuse('matches no file', 'correct the pattern');
+    // A version without patterns fails, unless it may skip the entry.
+    if (mayMiss && files.length > 0)
+      field.refuse(
+        'is a pattern, which older versions of Argo CD skip with "ignoreMissingValueFiles"',
+        'list each file, or remove "ignoreMissingValueFiles"',
+      );
+    return files
+      .filter(({ name }) => !seen.has(name) && !plain.results.includes(name))
+      .map((file) => stepOf(field, file));
+  };
   const stepsOf = (field: SpecNode): readonly ValueStep[] => {
-    const { name, exists, isForeign, read } = fileAt(field, scope, repository);
-    if (!isUrl(field.requiredText()) && /[*?[]/.test(name))
-      return field.refuse('is a pattern, which versions of Argo CD handle differently', 'list each file');
-    if (mayMiss && !exists) return [];
-    if (seen.has(name))
+    if (isPattern(field)) return matchedBy(field);
+    const file = fileAt(field, scope, repository);
+    if (mayMiss && !file.exists) return [];
+    if (seen.has(file.name))
       return field.refuse(
         'is listed twice, which versions of Argo CD handle differently',
         'list the file once, at the position where its values should apply',
       );
-    seen.add(name);
-    const text = decodeValuesFile(name, read());
-    return [{ kind: 'yaml', name, text, ...(isForeign && { locate: () => field.location() }) }];
+    return [stepOf(field, file)];
   };
-  return allOf(eachOf(helm.at('valueFiles').list(), stepsOf));
+  return eachOf(fields, stepsOf);
+}
+
+const isPattern = (field: SpecNode): boolean =>
+  !isUrl(field.requiredText()) && /[*?[]/.test(field.requiredText());
+
+/** The values that can be read without the chart: all but its own files. */
+export function valuesWithoutChart(
+  helm: SpecNode,
+  scope: FileScope,
+  repository: Repository,
+): readonly ValueStep[] {
+  const others = helm
+    .at('valueFiles')
+    .list()
+    .filter((field) => scope.refs.has(referenceIn(field.requiredText()).ref));
+  return [
+    ...valueFiles(helm, scope, repository, others).results,
+    ...inlineValues(helm),
+    ...eachOf([helm.at('parameters')], (parameters) => parametersOf(parameters, scope.environment)).results,
+  ];
 }
 
 /** The values in the Application itself. If there are both, Argo CD uses `valuesObject` and ignores `values`. */

@@ -10,6 +10,7 @@ import {
   type JsonValue,
   type Source,
 } from '../../../../manifest/index.ts';
+import { patched } from '../../../patched.ts';
 import type { GitOpsContext } from '../../context.ts';
 import { SpecNode } from '../../spec.ts';
 import { type Outcomes, settled } from '../each.ts';
@@ -120,16 +121,6 @@ async function filledIn(
   // A patch cannot move an Application to another project.
   const project = fieldOf(fieldOf(application, 'spec'), 'project') ?? null;
   return mapOf(field.standingFor(patched(whole, { spec: { project } })));
-}
-
-/** Applies a merge patch (RFC 7386): maps are merged, null deletes a field, and any other value replaces the old one. */
-function patched(base: JsonValue | undefined, patch: JsonValue): JsonValue {
-  if (!isObject(patch)) return patch;
-  const fields = new Map(Object.entries(isObject(base) ? base : {}));
-  for (const [key, value] of Object.entries(patch))
-    if (value === null) fields.delete(key);
-    else fields.set(key, patched(fields.get(key), value));
-  return Object.fromEntries(fields);
 }
 
 /** An Application is always in the namespace of its set. */
