@@ -191,7 +191,7 @@ interface Objects extends CheckedObjects, EvaluatedObjects {}
 /** Whether somebody signs these objects. Then each of them must be complete, and none may be missing. */
 const isSigned = ({ key, isApproved }: CheckSettings): boolean => key !== undefined || isApproved === true;
 
-/** Cached renderings never decide what is signed. */
+/** Cached policies and renderings never decide what is signed. */
 const mayCache = (settings: CheckSettings): boolean => !isSigned(settings) && !settings.args.has('no-cache');
 
 /** Reads and renders the paths. If the set is signed, unreadable files and renderings that differ each time are errors. */
@@ -245,9 +245,8 @@ async function loadRules(
   { settings, environment, bundles, io }: Check,
   { all }: EvaluatedObjects,
 ): Promise<PreparedRules> {
-  const { args, key, installation, reader, found } = settings;
-  // A signed decision never uses cached policies.
-  const cache = args.has('no-cache') || key !== undefined ? undefined : userCache(io, installation);
+  const { args, installation, reader, found } = settings;
+  const cache = mayCache(settings) ? userCache(io, installation) : undefined;
   const request = {
     ...(found === undefined ? {} : { project: found.project }),
     ...(environment === undefined ? {} : { environment }),

@@ -3,6 +3,7 @@
 import { oneLine } from '../../base/escape/log.ts';
 import { plural } from '../../base/text.ts';
 import { EngineError } from '../../engine/error.ts';
+import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
 import { addressOf, type FindRemote } from '../../engine/render/remote.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
@@ -15,7 +16,7 @@ import { isExcludedBy, SEARCH_FLAGS } from '../flags/search.ts';
 import { openFetching } from '../inputs/fetching.ts';
 import { readInputs } from '../inputs/render.ts';
 import { RENDER_FLAGS } from '../inputs/render_flags.ts';
-import type { Io } from '../io.ts';
+import { hostOf, type Io } from '../io.ts';
 
 export const fetchCommand: Command = {
   name: 'fetch',
@@ -75,9 +76,13 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     isExcluded: isExcludedBy(args, found, io),
   };
   const unread: EngineError[] = [];
+  const lacking = new Map<string, UncheckedPart>();
   for (const environment of environments)
     await readInputs(args, io, { ...options, environment }).then(
-      ({ searched }) => unread.push(...(searched?.unread ?? [])),
+      ({ searched, unchecked = [] }) => {
+        unread.push(...(searched?.unread ?? []));
+        for (const one of unchecked) lacking.set(one.part, one);
+      },
       (error: unknown) => {
         if (!(error instanceof EngineError) || answers.size === 0) throw error;
         unread.push(error);
@@ -93,13 +98,16 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     io.err(
       `warning: ${plural(hidden.size, 'part')} cannot be rendered and may refer to more; countersign check says why\n`,
     );
+  if (answers.size === 0)
+    for (const { part, reason, remedy } of lacking.values())
+      hostOf(io).warn(`${part} is not fetched: ${reason}`, remedy);
   const isWhole = args.positionals.length === 0 && !args.has('env') && !args.has('exclude');
   const { lock, added, removed } = opened.finish({ prune: isWhole && unread.length + failures.length === 0 });
   const change =
     added + removed === 0 ? 'is unchanged' : `has ${added} new and ${removed} removed pins: commit it`;
   io.out(
     answers.size + removed === 0
-      ? 'nothing to fetch: no file refers to a remote chart, base or source\n'
+      ? `nothing to fetch${lacking.size === 0 ? ': no file refers to a remote chart, base or source' : ''}\n`
       : `${answers.size - failures.length} of ${plural(answers.size, 'remote')} fetched; ${oneLine(lock)} ${change}\n`,
   );
   return failures.length === 0 ? 0 : 3;

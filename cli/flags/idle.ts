@@ -37,15 +37,12 @@ export async function refuseIdleFlags(
   const needsAttestations = found?.project.environments.some(
     ({ name, attestations }) => attestations !== undefined && (environment ?? name) === name,
   );
-  const isFetching = args.has('fetch') || args.has('repo') || args.positionals.some(isRemote);
   const more = {
     settings: () => bundleSettings(args, io, found),
-    usesRegistries: needsAttestations === true || args.has('fix') || isFetching || polls,
+    usesRegistries: needsAttestations === true || args.has('fix') || isFetching(args) || polls,
   };
   const has = (flag: string): boolean =>
-    args.has(flag) &&
-    !(isReleased && flag === 'allow-bundle') &&
-    !(flag === 'lock' && (isFetching || pinsRemotes(args)));
+    args.has(flag) && !(isReleased && flag === 'allow-bundle') && !isForRemotes(flag, args);
   await refuseIdleBundleFlags({ ...args, has }, references, more);
   // If an environment is chosen, the engine itself reports data that no policy reads, and more exactly.
   const isEvaluatedByPack = found === undefined || found.project.environments.length === 0;
@@ -56,8 +53,22 @@ export async function refuseIdleFlags(
     );
 }
 
-/** Whether the lock file of `--lock` has remote charts or bases, for which it counts without any policy bundle. */
-const pinsRemotes = (args: Args): boolean => loadLock(args.text('lock') ?? '').remotes !== undefined;
+const isFetching = (args: Args): boolean =>
+  args.has('fetch') || args.has('repo') || args.positionals.some(isRemote);
+
+const OF_REMOTES = ['lock', 'plain-http', 'allow-private'];
+
+/** Whether a flag has an effect on remote charts or bases, and so counts without any policy bundle. */
+const isForRemotes = (flag: string, args: Args): boolean =>
+  OF_REMOTES.includes(flag) &&
+  (isFetching(args) || (flag === 'lock' && loadLock(args.text('lock') ?? '').remotes !== undefined));
+
+/** A server has its own policy bundles, so their flags count only for remote charts and bases. @throws {UsageError} */
+export function refuseIdleBesideServer(args: Args): void {
+  const idle = OF_REMOTES.find((flag) => args.has(flag) && !isForRemotes(flag, args));
+  if (idle !== undefined)
+    throw new UsageError(`--server and --${idle} exclude each other`, 'give one of them, or add --fetch');
+}
 
 /**
  * `check` uses the state folder only for records and for versions of policy bundles, which the Project may name too.

@@ -26,7 +26,7 @@ const SERVER_DECIDED_FLAGS = [
   ...['policy', 'pack', 'policy-namespace', 'all-policy-namespaces', 'strict-errors', 'data', 'parameters'],
   ...['against', 'schema', 'crds', 'no-cache', 'key-password-file', 'state', 'approvals'],
   ...['v0-compatible', 'v1-compatible', 'verification-key', 'verification-key-id', 'signing-alg', 'scope'],
-  ...['allow-bundle', 'lock', 'plain-http', 'allow-private'],
+  'allow-bundle',
 ];
 
 /** The value of `--server` without a URL. */

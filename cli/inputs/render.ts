@@ -2,7 +2,7 @@
 // Reads the paths of `check` and `render` into manifests: plain files as they are, and charts, Kustomize folders and GitOps sources
 // rendered.
 
-import type { Evaluation } from '../../engine/index.ts';
+import { EngineError, type Evaluation, type Source } from '../../engine/index.ts';
 import { type Document, readDocuments } from '../../engine/manifest/index.ts';
 import type { Renderer } from '../../engine/render/index.ts';
 import { rootOf } from '../../engine/render/root.ts';
@@ -16,10 +16,12 @@ import {
   readPath,
   rendered,
   searchWorkingFolder,
+  withErrors,
 } from '../../project/discover/paths.ts';
-import { delivered, named } from '../../project/discover/rendering.ts';
+import { delivered, named, refusalOf } from '../../project/discover/rendering.ts';
 import type { ManifestReadOptions, RenderedFor } from '../../project/discover/settings.ts';
 import { type ReadSources, together } from '../../project/discover/sources.ts';
+import { withUnfollowed } from '../../project/discover/unfollowed.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { Installation } from '../../project/installation.ts';
 import type { Args } from '../args.ts';
@@ -77,6 +79,9 @@ export async function readInputs(args: Args, io: Io, options: InputOptions): Pro
   const { find, reading } = options.fetching;
   const renderer = options.renderer ?? rendererFor({ ...options, find }, io);
   const settings = renderSettings(args, environment);
+  // These files are read before the loop of downloads, because a pipe can be read only once.
+  const given = args.list('values-from').map(readSource);
+  const stream = from === undefined ? undefined : readSource(from);
   const by: ManifestReadOptions = {
     reader,
     renderer,
@@ -84,13 +89,21 @@ export async function readInputs(args: Args, io: Io, options: InputOptions): Pro
     environment,
     settings,
     mayLack,
+    from: stream,
     stdin: io.stdin,
     environ: io.env,
   };
   try {
     const read: ReadSources[] = [];
-    for (const path of paths) read.push(await reading(() => readPath(path, by)));
-    if (from !== undefined) read.push(...(await reading(() => renderFrom(from, args, by))));
+    const hasOthers = mayLack && (paths.length > 1 || stream !== undefined);
+    for (const path of paths)
+      read.push(
+        await reading(() => readPath(path, by)).catch((error: unknown) => {
+          if (!(hasOthers && error instanceof EngineError && error.code.startsWith('RENDER_'))) throw error;
+          return withErrors(plain([]), path.path, [error]);
+        }),
+      );
+    if (stream !== undefined) read.push(...(await reading(() => renderFrom(stream, given, args, by))));
     const all = withoutExcludedTemplates(together(read), { isExcluded, isSigned: !mayLack });
     return deletes.length === 0 ? all : await reading(() => withDeletes(all, deletes, by));
   } finally {
@@ -125,18 +138,17 @@ const searchOptions = (
 
 /** Renders the Flux or Argo CD source of `--from` as its controller would. */
 async function renderFrom(
-  file: string,
+  stream: Source,
+  given: readonly Source[],
   args: Args,
-  { renderer, reader, settings, find, environ, environment }: ManifestReadOptions,
+  { renderer, reader, settings, find, environ, environment, mayLack }: ManifestReadOptions,
 ): Promise<ReadSources[]> {
   const { isHereIn } = await import('../../project/discover/here.ts');
   const { undelivered, planGitOps, renderPlan, withApplications } = await import(
     '../../engine/render/index.ts'
   );
-  const root = rootOf(file, settings.root);
+  const root = rootOf(stream.name, settings.root);
   const chart = args.text('chart');
-  const given = args.list('values-from').map(readSource);
-  const stream = readSource(file);
   const options = {
     root,
     ...(chart === undefined ? {} : { chart }),
@@ -148,7 +160,9 @@ async function renderFrom(
     isRootGiven: settings.root !== undefined,
     generators: environment?.generators,
   };
-  const plans = planGitOps(stream, options, await withApplications(stream, options, renderer));
+  const errors: EngineError[] = [];
+  const documents = await withApplications(stream, options, renderer);
+  const plans = planGitOps(stream, options, documents, mayLack ? (one) => errors.push(one) : undefined);
   // The Applications of a set often share a chart or a folder. Renderings then need names of their own, and files are read once.
   const paths = Map.groupBy(
     plans,
@@ -170,10 +184,13 @@ async function renderFrom(
       return { ...rendered(named(whole, shared.has(plan) ? plan.object : '')), unchecked };
     }),
   );
-  const read = results.map((result) => {
-    if (result.status === 'rejected') throw result.reason;
-    return result.value;
-  });
+  const read: ReadSources[] = [];
+  for (const result of results)
+    if (result.status === 'fulfilled') read.push(withUnfollowed(result.value, { reader, from: stream }));
+    else errors.push(refusalOf(result.reason));
+  const [first] = errors;
+  if (first !== undefined && (!mayLack || read.length === 0)) throw first;
+  if (first !== undefined) read.push(await withErrors(plain([]), stream.name, errors));
   const warnings = [
     ...plans.flatMap((plan) => plan.warnings ?? []),
     ...undelivered(

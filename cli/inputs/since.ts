@@ -8,6 +8,7 @@ import { type EnvironmentRules, openEvaluator } from '../../engine/evaluate/inde
 import { type Change, EngineError, type Evaluation, type Location, type Source } from '../../engine/index.ts';
 import type { Document } from '../../engine/manifest/index.ts';
 import type { Claims } from '../../engine/policy/input.ts';
+import { isOfDownload } from '../../engine/render/remote.ts';
 import { isBelow } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { withSpareDefaults } from '../../project/discover/defaults.ts';
@@ -154,11 +155,15 @@ async function earlierInputs(
   if (!existsSync(options.folder)) return undefined;
   try {
     const inputs = await readInputs(then, io, options);
-    const [unread] = inputs.searched?.unread ?? [];
+    // A remote that is gone or was replaced has no earlier objects, so the change that corrects it gets a decision, and all its findings are new.
+    const unread = inputs.searched?.unread.find((one) => !isOfDownload(one));
     if (unread !== undefined) throw unread;
-    return inputs;
+    return inputs.searched === undefined
+      ? inputs
+      : { ...inputs, searched: { ...inputs.searched, unread: [] } };
   } catch (error) {
-    if (error instanceof EngineError && error.code === 'INPUT_EMPTY') return undefined;
+    if (error instanceof EngineError && (error.code === 'INPUT_EMPTY' || isOfDownload(error)))
+      return undefined;
     throw error instanceof EngineError ? withEarlierPaths(error, args, earlier) : error;
   }
 }

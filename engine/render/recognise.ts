@@ -42,3 +42,7 @@ const GITOPS_SOURCES: readonly (readonly [api: string, kinds: readonly string[]]
 /** Whether an object makes Flux or Argo CD render and apply other objects. */
 export const isGitOpsSource = ({ id }: Document): boolean =>
   GITOPS_SOURCES.some(([api, kinds]) => id?.apiVersion.startsWith(api) && kinds.includes(id.kind));
+
+/** The name of a GitOps source as a part of a check, such as `HelmRelease media/plex`. */
+export const partOf = ({ id }: Document): string =>
+  `${id?.kind ?? ''} ${id?.namespace === undefined ? '' : `${id.namespace}/`}${id?.name ?? ''}`;

@@ -2,7 +2,7 @@
 // Reads the paths that a command is given. A file is read as it is, a chart or overlay is rendered, and any other folder is searched.
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Source } from '../../engine/index.ts';
+import type { EngineError, Source } from '../../engine/index.ts';
 import { isHelmfile } from '../../engine/render/helmfile/recognise.ts';
 import type { RenderedStream } from '../../engine/render/index.ts';
 import { recognise, type SourceKind } from '../../engine/render/recognise.ts';
@@ -17,6 +17,7 @@ import { pathsOfEnvironment, restOf } from './scope.ts';
 import { type FolderContents, searchFolder } from './search.ts';
 import { chartJob, type ManifestReadOptions, type RenderedFor, readLocal } from './settings.ts';
 import { type ReadSources, together } from './sources.ts';
+import { gitOpsSourcesIn, withUnfollowed } from './unfollowed.ts';
 
 export interface PathSearchOptions {
   readonly reader: YamlReader;
@@ -38,6 +39,8 @@ export interface FoundPath {
   readonly contained?: FolderContents;
 }
 
+const NOTHING: FolderContents = { charts: [], overlays: [], files: [], others: [], leftOut: [] };
+
 /** Classifies a path that the user named. A named folder is searched completely. */
 export function classifyPath(path: string, { reader, isExcluded }: PathSearchOptions): FoundPath {
   const kind = recognise(path);
@@ -46,11 +49,7 @@ export function classifyPath(path: string, { reader, isExcluded }: PathSearchOpt
       ? attempt(path, () => statSync(path, { throwIfNoEntry: false }))
       : undefined;
   if (status?.isFile() && isHelmfile(path, () => readSource(path).bytes))
-    return {
-      path,
-      kind,
-      contained: { helmfiles: [path], charts: [], overlays: [], files: [], others: [], leftOut: [] },
-    };
+    return { path, kind, contained: { ...NOTHING, helmfiles: [path] } };
   const isFolder = status?.isDirectory() === true;
   return isFolder ? { path, kind, contained: searchFolder(path, { reader, isExcluded }) } : { path, kind };
 }
@@ -89,35 +88,49 @@ export async function readPath(
 ): Promise<ReadSources> {
   if (contained !== undefined)
     return readFolder(contained.helmfiles?.includes(path) ? dirname(path) : path, contained, by);
-  if (kind === 'plain') return plain(await readManifests([path], by.stdin));
+  if (kind === 'plain') return withUnfollowed(plain(await readManifests([path], by.stdin)), by);
   const root = rootOf(path, by.settings.root);
   if (kind === 'kustomize') return readOverlay(path, root, by);
   const job = chartJob(by.settings, by.environment, path);
   const place = fetched
     ? { path: fetched.path, root: fetched.root, foreign: { name: fetched.name } }
     : { path, root };
-  return rendered(await by.renderer.chart({ ...place, job, readGiven: readLocal }));
+  return withUnfollowed(rendered(await by.renderer.chart({ ...place, job, readGiven: readLocal })), by);
 }
 
 /** An overlay with entries that fail is checked like a folder with parts that fail: the errors stay, and the rest is evaluated. */
-async function readOverlay(
-  path: string,
-  root: string,
-  { renderer, settings, mayLack }: ManifestReadOptions,
-): Promise<ReadSources> {
+async function readOverlay(path: string, root: string, by: ManifestReadOptions): Promise<ReadSources> {
+  const { renderer, settings, mayLack, environment, from } = by;
   const built = await renderer.kustomize({
     path,
     root,
     cluster: settings.cluster,
     ...(mayLack && { mayLack }),
   });
-  if (built.unread === undefined) return rendered(built);
+  // Records and approvals cover exactly what Kustomize builds. Any other check follows the GitOps sources in it, as a search does.
+  if (
+    mayLack &&
+    environment?.approvals === undefined &&
+    from === undefined &&
+    gitOpsSourcesIn(built.source, by.reader).length > 0
+  )
+    return readFolder(path, { ...NOTHING, overlays: [path] }, by);
+  const read = withUnfollowed(rendered(built), by);
+  return built.unread === undefined ? read : withErrors(read, path, built.unread);
+}
+
+/** Adds errors about a path. They then block like those of a search, without hiding the findings of other parts. */
+export async function withErrors(
+  read: ReadSources,
+  path: string,
+  errors: readonly EngineError[],
+): Promise<ReadSources> {
   const { inPart } = await import('./outcome.ts');
-  const origin = { charts: 0, overlays: 1, sources: 0, files: 0 };
-  const unread = built.unread.map((error) =>
+  const origin = { charts: 0, overlays: read.sources.length, sources: 0, files: 0 };
+  const unread = errors.map((error) =>
     inPart(error, path, error.location ?? { file: path, line: 1, column: 1 }),
   );
-  return { ...rendered(built), searched: { origin, leftOut: [], others: [], unread } };
+  return { ...read, searched: { origin, leftOut: [], others: [], unread } };
 }
 
 /** The result for files that need no rendering. `unstable` would list findings about objects that differ with each rendering. */

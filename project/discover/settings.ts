@@ -6,7 +6,7 @@ import { isProtected } from '../../engine/config/delivery.ts';
 import { exactNamespaces } from '../../engine/config/namespaces.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { chartsWithValues, isForEveryChart } from '../../engine/config/values.ts';
-import { EngineError } from '../../engine/index.ts';
+import { EngineError, type Source } from '../../engine/index.ts';
 import type { ChartSource, Renderer, ValueStep } from '../../engine/render/index.ts';
 import type { FindRemote } from '../../engine/render/remote.ts';
 import { decodeValuesFile } from '../../engine/render/text.ts';
@@ -31,6 +31,7 @@ export type RenderedFor = Pick<Environment, 'name'> & {
       | 'apiVersions'
       | 'generators'
       | 'require'
+      | 'approvals'
       | 'clusterScoped'
     >
   >;
@@ -69,6 +70,8 @@ export interface ManifestReadOptions {
   readonly settings: RenderSettings;
   /** Whether reading goes on if a chart or overlay cannot be rendered. False for a signed record, whose objects must be complete. */
   readonly mayLack: boolean;
+  /** The file of `--from`, whose GitOps sources are rendered too. */
+  readonly from?: Source | undefined;
   readonly stdin: () => Promise<Uint8Array>;
 }
 

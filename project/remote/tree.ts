@@ -48,7 +48,7 @@ export function writeTree(folder: string, files: readonly TreeFile[]): void {
 
 /**
  * The digest of a folder: SHA-256 of `KIND HEX PATH\0` for each file and link, in the order of the paths. HEX is the SHA-256 of a file's
- * bytes or of a link's target.
+ * bytes or of a link's target. An empty folder is `folder PATH\0`.
  * @throws the errors of the file system, and an Error for a pipe or a device
  */
 export function treeDigest(folder: string): string {
@@ -61,7 +61,11 @@ export function treeDigest(folder: string): string {
 const entriesOf = (folder: string, prefix: string): (readonly [path: string, content: string])[] =>
   readdirSync(folder, { withFileTypes: true }).flatMap((item) => {
     const [file, path] = [join(folder, item.name), prefix + item.name];
-    if (item.isDirectory()) return entriesOf(file, `${path}/`);
+    if (item.isDirectory()) {
+      // Even an empty folder can change a rendering, for example as an item of an ApplicationSet.
+      const inner = entriesOf(file, `${path}/`);
+      return inner.length === 0 ? [[path, 'folder'] as const] : inner;
+    }
     if (item.isSymbolicLink()) return [[path, `link ${hash('sha256', readlinkSync(file))}`] as const];
     if (item.isFile()) return [[path, `file ${hash('sha256', readFileSync(file))}`] as const];
     throw new Error('a pipe or a device');

@@ -126,7 +126,63 @@ describe('a release whose chart is not fetched', () => {
   });
 });
 
+describe('a release in a named path', () => {
+  beforeEach(() => {
+    put('shop/release.yaml', release('1.0.0', '{shared: true}'));
+    put('shop/kustomization.yaml', 'resources: [release.yaml]\n');
+  });
+
+  it('is rendered if an overlay has it', async () => {
+    expect([lastLine(await run('check shop')), (await run('check shop --fetch')).exit]).toEqual([PARTLY, 1]);
+  });
+
+  it('counts as not checked in a file and in the record of an overlay, unless --from renders it', async () => {
+    put('ci.pem', generateKeyPair().privateKeyPem);
+    chmodSync('ci.pem', 0o600);
+    expect([
+      lastLine(await run('check release.yaml --fetch')),
+      lastLine(await run(`check shop --record ${cache}/r.json --key ci.pem`)),
+      lastLine(await run('check release.yaml --from release.yaml --fetch')),
+    ]).toEqual([PARTLY, PARTLY, WHOLLY]);
+    expect((await run('fetch release.yaml')).err).toContain('HelmRelease shop/web is not fetched');
+  });
+
+  it('is checked although another path fails', async () => {
+    put('bad/Chart.yaml', 'apiVersion: v2\nname: bad\nversion: 1.0.0\n');
+    put('bad/templates/a.yaml', '{{ fail "broken" }}');
+    const { exit, out } = await run('check bad shop --fetch');
+    expect([exit, out.match(/broken|shares processes/g)]).toEqual([3, ['broken', 'shares processes']]);
+    put('worse/Chart.yaml', 'apiVersion: v2\nname: worse\nversion: 1.0.0\n');
+    put('worse/templates/a.yaml', '{{ fail "broken too" }}');
+    expect((await run('check bad worse')).err.match(/broken( too)?/g)).toEqual(['broken', 'broken too']);
+  });
+
+  it('is checked although another source of --from fails', async () => {
+    const gone = release('9.9.9')
+      .replace(/^.*---/s, '---')
+      .replace('name: web', 'name: gone');
+    put('release.yaml', release('1.0.0', '{shared: true}') + gone);
+    const { exit, out } = await run('check --from release.yaml --fetch');
+    expect([exit, out.includes('[RENDER_FETCH]'), out.includes('shares processes')]).toEqual([3, true, true]);
+  });
+});
+
 describe('fetch', () => {
+  it('is needed for the digest of a set whose chart is pinned', async () => {
+    await run('fetch');
+    cache = mkdtempSync(join(root, 'cache-'));
+    expect(await run('render . --digest')).toMatchObject({ exit: 3, out: '' });
+  });
+
+  it('lets --against decide although the earlier version is gone', async () => {
+    put(
+      'countersign.yaml',
+      readFileSync('countersign.yaml', 'utf8').replace('tier:', 'against: allow, tier:'),
+    );
+    put(`${cache}/earlier/release.yaml`, release('0.1.0'));
+    expect(lastLine(await run(`check --fetch --against ${cache}/earlier`))).toBe(WHOLLY);
+  });
+
   it('pins a chart, which check then takes from the cache, and removes the pin when nothing uses it', async () => {
     expect(await run('fetch')).toEqual({
       exit: 0,

@@ -382,7 +382,7 @@ describe('every flag', () => {
         OF_SERVER.includes(name)) ||
       (SIGNING.includes(command) && name === 'yes') ||
       (['check', 'render', 'approve', 'reject', 'deploy'].includes(command) && OF_RENDERING.includes(name)) ||
-      (['render', 'deploy'].includes(command) && Object.hasOwn(REGISTRY_FLAGS, name)) ||
+      (['render', 'approve', 'reject', 'deploy'].includes(command) && Object.hasOwn(REGISTRY_FLAGS, name)) ||
       (ALWAYS[command] ?? '').split(' ').includes(name) ||
       CASES.some(([ofCommand, ofFlag]) => ofCommand === command && ofFlag === name) ||
       (LOADING.some(([ofCommand]) => ofCommand === command) &&

@@ -64,19 +64,20 @@ it('downloads a commit, a tag, a range and a branch, and warns of those that mov
   expect(await scene.outcome(base({ ref: 'none' }))).toEqual(failure('no tag or branch "none"'));
 });
 
-it('downloads the pinned commit after a tag has moved, or fails if that is gone', async () => {
+it('refuses a tag that has moved, and downloads the pinned commit of a branch unless that is gone', async () => {
   server.git('base', 'tag', 'v1');
-  await scene.fetch(base({ ref: 'v1' }));
+  for (const ref of ['v1', 'main']) await scene.fetch(base({ ref }));
   server.commit('base', { 'a.yaml': 'second' });
   server.git('base', 'tag', '--force', 'v1');
   scene.dropCache();
   // A server of this version sends only the tips of refs.
   scene.write('.gitconfig', '[protocol]\nversion = 0');
-  expect(await textOf(base({ ref: 'v1' }))).toBe('first');
+  expect(await scene.outcome(base({ ref: 'v1' }))).toEqual(failure('lock pins', 'RENDER_DIGEST'));
+  expect(await textOf(base({ ref: 'main' }))).toBe('first');
   const orphan = server.git('base', 'commit-tree', '-m', 'new', 'HEAD^{tree}');
   for (const ref of ['refs/tags/v1', 'refs/heads/main']) server.git('base', 'update-ref', ref, orphan);
   scene.dropCache();
-  expect(await scene.outcome(base({ ref: 'v1' }))).toEqual(failure(`is now ${orphan}`, 'RENDER_DIGEST'));
+  expect(await scene.outcome(base({ ref: 'main' }))).toEqual(failure(`is now ${orphan}`, 'RENDER_DIGEST'));
 });
 
 it('runs no filter or hook, and keeps no link that leaves the folder', async () => {

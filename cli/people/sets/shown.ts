@@ -7,6 +7,7 @@ import { isProtected } from '../../../engine/config/delivery.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { type Args, type Flags, withTopic } from '../../args.ts';
 import { UsageError } from '../../exit.ts';
+import { REGISTRY_FLAGS } from '../../flags/bundles.ts';
 import { SEARCH_FLAGS } from '../../flags/search.ts';
 import { DELETE_FLAG } from '../../inputs/deletes.ts';
 import { RENDER_FLAGS, refuseIdleRenderFlags } from '../../inputs/render_flags.ts';
@@ -31,7 +32,7 @@ export const SET_FLAGS: Flags = {
   ...STATEMENT_FLAGS,
   ...SEARCH_FLAGS,
   crds: SCHEMA_FLAGS.crds,
-  ...withTopic('charts, overlays and GitOps sources', RENDER_FLAGS),
+  ...withTopic('charts, overlays and GitOps sources', { ...RENDER_FLAGS, ...REGISTRY_FLAGS }),
 };
 
 /** Refuses these flags, because they have no effect on `what`. @throws {UsageError} */

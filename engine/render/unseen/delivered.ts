@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Warns where Flux or Argo CD would apply other objects than the checked ones, because of an annotation or a nested GitOps source.
+// Warns where Flux or Argo CD would apply other objects than the checked ones, because of an annotation.
 
 import { type Document, fieldOf, readDocuments, type Source } from '../../manifest/index.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
-import { isGitOpsSource } from '../recognise.ts';
 
 interface Mark {
   readonly key: string;
@@ -27,22 +26,16 @@ const MARKS: readonly Mark[] = [
   { key: 'argocd.argoproj.io/hook', value: 'Skip', effect: 'Argo CD does not apply it' },
 ];
 
-/**
- * Warnings about two kinds of objects in the checked files (`sources`). One has an annotation that keeps Flux or Argo CD from applying it.
- * The other is a Kustomization, HelmRelease, Application or ApplicationSet, whose own objects were not checked.
- */
+/** Warnings about the objects in the checked files (`sources`) whose annotations keep Flux or Argo CD from applying them. */
 export const undelivered = (sources: readonly Source[], yaml: YamlReader): readonly string[] =>
   sources
     .filter(({ bytes }) => /fluxcd\.io\/|argoproj\.io\//.test(Buffer.from(bytes).toString('latin1')))
     .flatMap((source) => readDocuments([source], yaml))
     .flatMap((document) => {
       const name = `${document.file}: ${document.id?.kind ?? 'an object'} ${JSON.stringify(document.id?.name ?? '')}`;
-      const marks = MARKS.filter((mark) => hasMark(document, mark)).map(
+      return MARKS.filter((mark) => hasMark(document, mark)).map(
         ({ key, value, effect }) => `${name} has the annotation ${key}: ${value}, so ${effect}`,
       );
-      return isGitOpsSource(document)
-        ? [...marks, `${name} deploys other objects, which were not checked: pass its file with --from`]
-        : marks;
     });
 
 function hasMark({ value }: Document, { key, value: wanted }: Mark): boolean {
