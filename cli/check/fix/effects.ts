@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `check --fix`: compares a check before and after the fixes. A field of an object may change only as a fix of that same object asks.
 import { isDeepStrictEqual } from 'node:util';
+import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { parsePointer, pointerOf } from '../../../base/json/pointer.ts';
 import { valueAt, withFixes } from '../../../engine/fix/index.ts';
 import { type Document, type Finding, objectId } from '../../../engine/index.ts';
 import { fieldOf, isObject, type JsonValue, textField } from '../../../engine/manifest/index.ts';
+import { digestForm, isSecret } from '../../../engine/record/secret.ts';
 import { isGitOpsSource } from '../../../engine/render/recognise.ts';
 import { UNSTABLE } from '../../../engine/render/stable.ts';
 import type { EvaluatedCheck } from '../evaluate.ts';
@@ -51,7 +53,8 @@ export function stateOf({ documents, sources, evaluation: { decision } }: Evalua
       objects.set(key, {
         file,
         name,
-        value: document.value,
+        // A chart may make other values for a Secret in each rendering.
+        value: isSecret(document.value) ? parseJsonBytes(digestForm(document)) : document.value,
         findings: own,
         isIgnored: hasValues || spare.has(file),
       });
@@ -87,9 +90,11 @@ export function sideEffectsOf(
   after: CheckState,
   others: readonly CheckState[],
 ): readonly SideEffect[] {
-  const gap =
-    after.gaps.length > before.gaps.length ? after.gaps.find((one) => !before.gaps.includes(one)) : undefined;
-  const failure = gap === undefined ? undefined : `with it, a part cannot be checked: ${gap}`;
+  const gaps =
+    after.gaps.length > before.gaps.length ? after.gaps.filter((one) => !before.gaps.includes(one)) : [];
+  // Helm reports a value that its schema refuses in three lines.
+  const failure =
+    gaps.length === 0 ? undefined : `with it, a part cannot be checked: ${gaps.slice(0, 3).join(' ')}`;
   const changed = [...before.objects].flatMap(([key, was]): readonly SideEffect[] => {
     const [{ file, name }, is] = [was, after.objects.get(key)];
     if (was.isIgnored) return [];

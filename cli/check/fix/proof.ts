@@ -109,7 +109,10 @@ async function stateAfter({ again }: Scope): Promise<CheckState> {
     return stateOf(await again());
   } catch (error) {
     if (!(error instanceof EngineError) || !/^(?:RENDER|INPUT)_/.test(error.code)) throw error;
-    return { objects: new Map(), gaps: [error.message] };
+    return {
+      objects: new Map(),
+      gaps: (error.problems.length > 0 ? error.problems : [error]).map(({ message }) => message),
+    };
   }
 }
 

@@ -145,8 +145,14 @@ function findIn(
 }
 
 function objectIn(output: TemplateOutput, { id }: Document, yaml: YamlReader): Document | undefined {
-  const wanted = JSON.stringify(id);
-  return documentsOf(sourceOf(output), yaml).find((one) => JSON.stringify(one.id) === wanted);
+  const named = documentsOf(sourceOf(output), yaml).filter(
+    (one) => one.id?.apiVersion === id?.apiVersion && one.id?.kind === id?.kind && one.id?.name === id?.name,
+  );
+  // A check puts an object that names no namespace into one.
+  return (
+    named.find((one) => one.id?.namespace === id?.namespace) ??
+    named.find((one) => one.id?.namespace === undefined)
+  );
 }
 
 interface UnpatchedValue {

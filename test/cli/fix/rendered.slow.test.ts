@@ -6,7 +6,7 @@ import { positionToEdit } from '../../../engine/location.ts';
 import { CHART, POD, project, put, useRepository } from './repository.ts';
 
 const { charts, run, release } = await useRepository();
-const CHECK = 'check --fetch --schema off --all-namespaces';
+const CHECK = 'check --fetch';
 
 /** The place of each failure, with the value to set. */
 async function places(flags = ''): Promise<readonly string[]> {
@@ -259,6 +259,23 @@ describe('check --fix in a chart', () => {
     expect(reasonsIn(err)).toEqual([
       'not fixed: web/templates/picky.yaml:11:5: the finding stays when the change is rendered: set the field by hand [main.deny]',
     ]);
+  });
+
+  it('sets a value beside a generated password, its checksum and a test with a random name', async () => {
+    const hook = '{name: "test-{{ randAlphaNum 5 | lower }}", annotations: {helm.sh/hook: test}}';
+    put({
+      ...LOCAL,
+      'web/templates/pod.yaml': POD.replace(
+        'metadata:',
+        'metadata:\n  annotations: {checksum/a: "{{ randAlpha 9 | sha256sum }}"}',
+      ),
+      'web/templates/secret.yaml':
+        'apiVersion: v1\nkind: Secret\nmetadata: {name: web}\nstringData: {a: "{{ randAlpha 9 }}"}\n',
+      'web/templates/test.yaml': `apiVersion: v1\nkind: ConfigMap\nmetadata: ${hook}\n`,
+    });
+    expect((await run(`${CHECK} --fix`)).changed).toEqual({
+      'web/values.yaml': `shared: false\n${setting(0)}`,
+    });
   });
 
   it.each<[string, Record<string, string>, RegExp]>([

@@ -53,11 +53,13 @@ export const CHART = {
   'templates/pod.yaml': POD,
 };
 
-export const project = (environments = '[{name: live, tier: production, namespaces: [shop]}]'): string =>
+export const project = (
+  environments = '[{name: live, tier: production, namespaces: [shop, argocd], against: allow}]',
+): string =>
   `apiVersion: countersign.dev/v1alpha1
 kind: Project
 environments: ${environments}
-policies: [{path: rules}]
+policies: [{path: rules, namespaces: [main, starts]}]
 registries: [{host: localhost, private: true}]
 `;
 
