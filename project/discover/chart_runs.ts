@@ -13,7 +13,7 @@ import {
   statedValues,
   valuesFile,
 } from './settings.ts';
-import { tierOf } from './tiers.ts';
+import { splitName, tierOf } from './tiers.ts';
 import { type FoundValues, nameInChart } from './values_files.ts';
 
 interface ChartRunOptions {
@@ -44,6 +44,7 @@ export function chartRunsOf(chart: string, options: ChartRunOptions): readonly C
   // `label` tells the renderings apart in reports. It is the path of the added values file, or empty if there is none.
   const runOf = (values?: FoundValues): ChartRun => ({
     label: values === undefined ? '' : relative(chart, values.file),
+    ...(values?.isLoose && { isLoose: true }),
     source: {
       path: chart,
       root: options.root,
@@ -66,14 +67,14 @@ export function chartRunsOf(chart: string, options: ChartRunOptions): readonly C
   // A signed record must list exactly the objects that get applied, so it takes no file that was only guessed to belong to the chart.
   const found = options.mayLack ? options.found : variantsOf(chart);
   const own = found.filter(({ name }) => isNamedLike(name, chosen?.name));
-  if (own.length > 0) return own.map(runOf);
+  if (own.some(({ isDoubtful }) => !isDoubtful)) return own.map(runOf);
   if (!options.mayLack) return [runOf()];
   // The values of other environments do not show that this one has any.
-  const real = found.filter(({ name }) => !isOfAnother(name, chosen));
+  const real = found.filter(({ name }) => isNamedLike(name, chosen?.name) || !isOfAnother(name, chosen));
   const others = chosen?.paths === undefined ? found : real;
   const fallbacks = others.length > 0 ? [] : testValuesOf(chart);
   return [
-    { ...runOf(), ...(real.length > 0 && { isSpare: true }) },
+    { ...runOf(), ...(real.some(({ isDoubtful }) => !isDoubtful) && { isSpare: true }) },
     ...others.map(runOf),
     ...fallbacks.map((file): ChartRun => ({ ...runOf({ name: '', file, common: [] }), isInstead: true })),
   ];
@@ -132,7 +133,7 @@ export function isNamedLike(name: string, environment: string | undefined): bool
   if (environment === undefined) return false;
   const full = (word: string): string =>
     Object.entries(SHORT).find(([, short]) => short === word)?.[0] ?? word;
-  const words = name.toLowerCase().split(/[-_.]/).map(full);
+  const words = splitName(name).map(full);
   return name === environment || words.includes(full(environment.toLowerCase()));
 }
 

@@ -29,7 +29,7 @@ function wordsOf(
 }
 
 /** The words of a name: `pre-prod_eu` is `preprod` and `eu`. */
-const splitName = (name: string): readonly string[] =>
+export const splitName = (name: string): readonly string[] =>
   name
     .toLowerCase()
     .replace(/\b(pre|non)[-_.](?=prod)/, '$1')

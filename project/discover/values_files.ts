@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the values files of the charts in a searched folder, by the names that people give them.
+import { globSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { readSource } from '../files/read.ts';
 import { isBelow } from './layout.ts';
+import { tierOf } from './tiers.ts';
 
 /** The values of one deployment of a chart. */
 export interface FoundValues {
@@ -11,6 +13,10 @@ export interface FoundValues {
   readonly file: string;
   /** The files that all deployments share, which Helm applies first. */
   readonly common: readonly string[];
+  /** Set if the file may be an example, or belong to another chart. It is checked, but the chart's defaults still count. */
+  readonly isDoubtful?: true;
+  /** Set for a file in `config/`. A script chooses it, and may add others, so a chart that fails with it alone is not checked. */
+  readonly isLoose?: true;
 }
 
 const FOLDERS = 'values|helm-values|envs?|environments?|stages|clusters|overlays';
@@ -24,11 +30,18 @@ const FORMS: readonly RegExp[] = [
 ];
 
 /** Folders of a chart that Helm reads itself, and folders whose values nobody deploys. */
-const NOT_DEPLOYED = /(?:^|\/)(?:templates|crds|ci|tests?|testdata|fixtures|examples?|samples?|docs?)\//;
+const NOT_DEPLOYED = new RegExp(
+  `(?:^|/)(?:templates|crds|ci|(?<!(?:${FOLDERS})/)test|tests|testdata|fixtures|examples?|samples?|docs?)/`,
+  'i',
+);
+const EXAMPLE = /(?:^|[-_./])(?:examples?|samples?|template|schema|ci|lint|e2e)(?:$|[-_./])/i;
+const OF_ENVIRONMENTS = new RegExp(`(?:^|/)(?:${FOLDERS})/`, 'i');
 /** Files of other tools. A kustomization needs no `kind`, and has keys such as `resources` that charts have too. */
 const OF_TOOLS =
   /(?:^|\/)(?:kustomization|helmfile|Chart|requirements|skaffold|fleet|(?:docker-)?compose)\.ya?ml$/;
 const COMMON = /^(?:common|base|shared|globals?|defaults?|all|values)$/i;
+/** A file of secrets is only a layer on top of another one. */
+const IN_CONFIG = /^configs?\/(?!.*secret)[^/]+$/i;
 const IN_CHART = /^values[-_.]([^/]+)\.ya?ml$/i;
 
 /** The name in `values-production.yaml`, directly in the folder of a chart. Only such a file is found for a record. */
@@ -36,8 +49,9 @@ export const nameInChart = (chart: string, file: string): string | undefined =>
   IN_CHART.exec(slashed(relative(chart, file)))?.[1];
 
 /**
- * Gives each values file to its chart: the one that contains it, or else the nearest ones that its path names, or else the only chart near
- * it. Outside a chart, most keys of the file must be known to the chart, because values for other people's charts have the same names.
+ * Gives each values file to its chart: the one that contains it, or else the nearest ones that its path names, or else the charts near it.
+ * Outside a chart, most keys of the file must be known to the chart, because values for other people's charts have the same names. All
+ * keys must be known if the file has no word for values, as in `production.yaml`, or if several charts are near it.
  * @param isValues tells whether a file is free of Kubernetes objects
  */
 export function valuesOfCharts(
@@ -47,21 +61,54 @@ export function valuesOfCharts(
   isValues: (file: string) => boolean,
 ): ReadonlyMap<string, readonly FoundValues[]> {
   if (charts.length === 0) return new Map();
+  const keysOfCharts = new Map<string, ReadonlySet<string>>();
+  /** The share of a file's top-level keys that a chart knows. */
+  const fitOf = (file: string, chart: string): number => {
+    const known = keysOfCharts.get(chart) ?? keysOf(chart);
+    keysOfCharts.set(chart, known);
+    const keys = topKeys(textOf(file));
+    return keys.filter((key) => known.has(key)).length / Math.max(1, keys.length);
+  };
   const found = files.flatMap((file) => {
     const inside = charts.filter((chart) => isBelow(file, chart)).sort((a, b) => b.length - a.length)[0];
     const path = slashed(relative(inside ?? folder, file));
-    const name = NOT_DEPLOYED.test(path) || OF_TOOLS.test(path) ? undefined : nameOf(path);
-    if (name === undefined || (inside !== undefined && path.startsWith('charts/'))) return [];
+    if (
+      NOT_DEPLOYED.test(path) ||
+      OF_TOOLS.test(path) ||
+      (inside !== undefined && path.startsWith('charts/'))
+    )
+      return [];
+    const stated = nameOf(path);
+    const name = stated ?? /([^/]+)\.ya?ml$/i.exec(path)?.[1];
+    if (name !== undefined && stated === undefined && inside === undefined && IN_CONFIG.test(path)) {
+      const [chart, other] = charts.filter((one) => fitOf(file, one) >= 0.75);
+      return chart && !other && isValues(file) ? [{ chart, file, name, isLoose: true as const }] : [];
+    }
+    if (name === undefined || (stated ?? tierOf(name)) === undefined) return [];
     const isSure =
       inside !== undefined &&
       (IN_CHART.test(path) || (/^values\/|^[^/]+[-_.]values\.[^/]+$/i.test(path) && isValues(file)));
-    const owners = inside === undefined ? chartsNear(file, path, charts) : [inside];
-    return owners
-      .filter((chart) => isSure || (fits(file, chart) && isValues(file)))
-      .map((chart) => ({ chart, file, name: withoutChart(name, chart) }));
+    const named = inside === undefined ? chartsNamedIn(path, charts) : [inside];
+    const near = chartsNear(file, named.length > 0 ? named : charts);
+    const isOpen = named.length === 0 && near.length > 1;
+    // In `redis/values.yaml` and `envs/prod/redis.yaml`, the name is more than that of an environment.
+    const isOfEnvironment =
+      !name.includes('/') &&
+      (OF_ENVIRONMENTS.test(path) || tierOf(name.replace(/[-_.].*/, '')) !== undefined);
+    if (isOpen && !isOfEnvironment) return [];
+    const least = isOpen || stated === undefined ? 1 : 0.5;
+    const owners = near.filter((chart) => isSure || (fitOf(file, chart) >= least && isValues(file)));
+    return owners.map((chart) => {
+      const own = withoutChart(name, chart);
+      const isOwn =
+        named.length > 0 || (owners.length === 1 && (isOfEnvironment || fitOf(file, chart) === 1));
+      return { chart, file, name: own, ...((!isOwn || isExample(own)) && { isDoubtful: true as const }) };
+    });
   });
   return new Map([...Map.groupBy(found, ({ chart }) => chart)].map(([chart, own]) => [chart, layered(own)]));
 }
+
+const isExample = (name: string): boolean => EXAMPLE.test(name) && tierOf(name) === undefined;
 
 const slashed = (path: string): string => path.split(sep).join('/');
 
@@ -78,33 +125,35 @@ function withoutChart(name: string, chart: string): string {
   return rest === '' ? name : rest;
 }
 
-function chartsNear(file: string, path: string, charts: readonly string[]): readonly string[] {
+function chartsNamedIn(path: string, charts: readonly string[]): readonly string[] {
   const words = (text: string): string => `-${text.replaceAll(/[/_.]/g, '-')}-`;
   const named = charts.filter((chart) => words(path).includes(words(basename(chart))));
   // `web-api` is a better match than `web`.
-  const best = named.filter((chart) =>
+  return named.filter((chart) =>
     named.every((other) => basename(other) === basename(chart) || !basename(other).includes(basename(chart))),
   );
-  const among = best.length > 0 ? best : charts;
+}
+
+function chartsNear(file: string, charts: readonly string[]): readonly string[] {
   for (let above = dirname(file); ; above = dirname(above)) {
-    const near = among.filter((chart) => isBelow(chart, above));
-    if (near.length > 0) return near.length === 1 || best.length > 0 ? near : [];
-    if (above === dirname(above)) return [];
+    const near = charts.filter((chart) => isBelow(chart, above));
+    if (near.length > 0 || above === dirname(above)) return near;
   }
 }
 
-function fits(file: string, chart: string): boolean {
-  const keys = topKeys(textOf(file));
+/** The top-level keys that a chart has defaults for, passes to a dependency, or reads in a template. */
+function keysOf(chart: string): ReadonlySet<string> {
+  const read = globSync('templates/**/*.*', { cwd: chart }).flatMap((file) => [
+    ...textOf(join(chart, file)).matchAll(/\.Values\.(\w+)/g),
+  ]);
   const dependencies = textOf(join(chart, 'Chart.yaml')).matchAll(
     /^[\s-]+(?:name|alias):\s*["']?([\w.-]+)/gm,
   );
-  const known = new Set([
+  return new Set([
+    'global',
     ...topKeys(textOf(join(chart, 'values.yaml'))),
-    ...[...dependencies].map(([, name]) => name),
+    ...[...dependencies, ...read].flatMap(([, name]) => name ?? []),
   ]);
-  return (
-    keys.length > 0 && keys.filter((key) => known.has(key) || key === 'global').length * 2 >= keys.length
-  );
 }
 
 const topKeys = (text: string): readonly string[] =>
@@ -123,5 +172,11 @@ function textOf(file: string): string {
 function layered(files: readonly Omit<FoundValues, 'common'>[]): readonly FoundValues[] {
   const own = files.filter(({ name }) => !COMMON.test(name));
   const common = own.length === 0 ? [] : files.filter((one) => !own.includes(one)).map(({ file }) => file);
-  return (own.length === 0 ? files : own).map(({ name, file }) => ({ name, file, common }));
+  return (own.length === 0 ? files : own).map(({ name, file, isDoubtful, isLoose }) => ({
+    name,
+    file,
+    common,
+    ...(isDoubtful && { isDoubtful }),
+    ...(isLoose && { isLoose }),
+  }));
 }

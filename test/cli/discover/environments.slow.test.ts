@@ -73,6 +73,18 @@ describe('the values files of a chart', () => {
     expect((await findings())[0]).toBe(3);
   });
 
+  it.each(['values.example.yaml', 'values/pre-prod.yaml'])(
+    'leave the defaults to production beside %s',
+    async (name) => {
+      write({
+        ...chart('debug'),
+        [`web/${name}`]: 'mode: quiet\n',
+        ...project('name: production, tier: production'),
+      });
+      expect(await findings()).toEqual([1, 'production fail web']);
+    },
+  );
+
   it('can be named for each chart, which must exist', async () => {
     write({
       ...chart('quiet'),
