@@ -18,7 +18,7 @@ import { projectText } from './project_text.ts';
 import { protectedNames, recordNotes } from './record_text.ts';
 import { type CheckScope, scopesOf, WHOLE } from './scope.ts';
 import { createState } from './state.ts';
-import { filesMade, nextCommand, unseenNotes } from './summary.ts';
+import { filesMade, nextCommand, releaseNotes, unseenNotes } from './summary.ts';
 import { survey } from './survey/survey.ts';
 
 export const init: Command = {
@@ -97,6 +97,7 @@ async function createProject(
   const lines = [
     ...filesMade(directory, project),
     ...recordNotes(protectedNames(guesses), project),
+    ...releaseNotes(guesses, repository),
     ...unseenNotes(repository.unseen ?? []),
   ];
   return { scopes: [WHOLE], lines, next: ['', `next: ${command}`] };

@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { oneLine } from '../../base/escape/log.ts';
 import { firstFew, plural } from '../../base/text.ts';
+import type { Guess } from './guess/guess.ts';
+import type { Repository } from './guess/repository.ts';
 import { STATE } from './state.ts';
 
 /** One line about each new file. */
@@ -26,6 +28,28 @@ export const unseenNotes = (parts: readonly string[]): readonly string[] =>
         oneLine(`note: ${plural(parts.length, 'part')} could not be read: ${firstFew(parts, PARTS_SHOWN)}`),
         'note: the Project may lack their namespaces and registries; countersign check --fetch says why they are missing',
       ];
+
+/** An environment has one list of values for a chart. Further releases of that chart are not checked, unless a search finds them. */
+export function releaseNotes(
+  guesses: readonly Guess[],
+  { stated = [], sightings }: Repository,
+): readonly string[] {
+  const found = sightings.filter(({ environment }) => environment === undefined);
+  const notes = stated.flatMap(({ name, values }) =>
+    Object.entries(values).flatMap(([chart, files]) => {
+      const lists = [
+        ...guesses.flatMap((one) => (one.name === name ? [one.values?.[chart] ?? []] : [])),
+        ...found.flatMap((one) => (one.path === chart && !one.isSpare ? [one.values ?? []] : [])),
+      ];
+      if (lists.some((list) => String(list) === String(files))) return [];
+      const release = `${chart} with ${files.join(', ') || 'its defaults'}`;
+      return oneLine(
+        `note: the Project lacks a release of ${name}: ${release}; add an environment with these values to check it`,
+      );
+    }),
+  );
+  return [...new Set(notes)];
+}
 
 /** A pod that breaks some rules, for a repository without manifests. */
 const EXAMPLE =

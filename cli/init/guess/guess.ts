@@ -8,7 +8,7 @@ import { isIn, type ObjectHints, type Repository } from './repository.ts';
 
 /** One environment for `countersign.yaml`. Its `paths` show that it exists, and are empty if it is only assumed. */
 export interface Guess extends NamedEnvironment {
-  /** The paths that a check reads for it. Absent for the only environment, which has the whole repository. */
+  /** The paths that a check reads for it. Absent for the only environment, if it uses all values files. */
   readonly checked?: readonly string[];
   /** The values files of each chart. */
   readonly values?: Owner['values'];
@@ -123,13 +123,24 @@ function placeCommon(drafts: readonly Draft[]): readonly Guess[] {
   });
 }
 
+function mayLeaveValues({ values: named = {} }: Guess, { sightings }: Repository): boolean {
+  const own = sightings.filter(({ values, targets }) => values !== undefined && targets === undefined);
+  return [...Map.groupBy(own, ({ path }) => path)].some(([chart, all]) =>
+    all.some(({ values }) => String(values) !== String(named[chart] ?? all[0]?.values)),
+  );
+}
+
 /** Adds each common path to the environments that have its namespaces. A path that fits none is checked as the rest. */
 function withPaths(
   guesses: readonly Guess[],
   common: readonly ObjectHints[],
   repository: Repository,
 ): readonly Guess[] {
-  if (guesses.length === 1) return guesses.map(({ checked: _, ...only }) => only);
+  // With paths, the values files that an environment does not use are checked as the rest.
+  if (guesses.length === 1)
+    return guesses.map(({ checked: _, ...only }) =>
+      mayLeaveValues(only, repository) ? { ...only, checked: ['.'] } : only,
+    );
   const parts = [
     ...Map.groupBy(
       common.filter(({ environment }) => environment === undefined),

@@ -53,11 +53,18 @@ export function ownersOf(
       ...direct.map(({ path }) => path),
       ...says.flatMap((one) => one.paths),
     ]);
+    // Only a chart that has values files must be told to take none. Of several sets, one that a search would miss comes first.
+    const isFound = ([chart, files]: readonly [string, readonly string[]]): boolean =>
+      found.some(({ path, values }) => path === chart && String(values) === String(files));
+    const installed = says
+      .flatMap(({ values }) => Object.entries(values))
+      .filter(([chart, files]) => files.length > 0 || found.some((one) => one.path === chart && one.values))
+      .toSorted((a, b) => Number(isFound(a)) - Number(isFound(b)));
     return {
       ...environment,
       own: [...direct, ...(led[index] ?? []), ...told],
       checked: outermost(checked),
-      values: Object.assign(valuesOf(direct), ...says.map(({ values }) => values)),
+      values: { ...valuesOf(direct), ...Object.fromEntries(installed.toReversed()) },
     };
   });
 }

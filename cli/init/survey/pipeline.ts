@@ -10,7 +10,10 @@ export const PIPELINE = '.gitlab-ci.yml';
 /** Jobs may extend each other, but not without end. */
 const DEPTH_MAX = 11;
 
-/** One entry for each job that deploys. Its name is empty if the job names no environment, or one that differs with each run. */
+/**
+ * One entry for each job that deploys, and one for each chart that it installs. The name is empty if the job names no environment, or one
+ * that differs with each run.
+ */
 export function deploymentsIn(pipeline: unknown, directory: string): readonly StatedEnvironment[] {
   const names = Object.keys(isRecord(pipeline) ? pipeline : {}).filter((name) => !name.startsWith('.'));
   return names.flatMap((job) => {
@@ -38,23 +41,30 @@ export function deploymentsIn(pipeline: unknown, directory: string): readonly St
         words[0] === 'helm'
           ? words.flatMap(local).find((path) => local(`${path}/Chart.yaml`).length > 0)
           : undefined;
-      return chart === undefined ? [] : [[chart, valuesOf(words, '-f|--values').flatMap(local)] as const];
+      const named = valuesOf(words, '-f|--values');
+      return chart === undefined ? [] : [{ chart, files: named.flatMap(local), isBare: named.length === 0 }];
     });
-    const applied = commands
-      .filter(([program]) => program === 'kubectl')
-      .flatMap((words) => valuesOf(words, '-f|--filename|-k|--kustomize'));
+    const applied = commands.flatMap((words) => {
+      // `kustomize build` and `kubectl kustomize` print what another command applies.
+      if (words[0] === 'kustomize') return words.slice(1).filter((word) => word.includes('/'));
+      return words[0] === 'kubectl' ? valuesOf(words, '-f|--filename|-k|--kustomize') : [];
+    });
     const own = textAt(last('environment', 'kubernetes'), 'namespace');
+    const environment = {
+      name: name.includes('$') ? '' : name.replaceAll(/[/ ]/g, '-'),
+      file: PIPELINE,
+      namespaces: [
+        ...(own === undefined ? [] : [fill(own)]),
+        ...commands.flatMap((words) => valuesOf(words, '-n|--namespace')),
+      ],
+    };
     return [
-      {
-        name: name.includes('$') ? '' : name.replaceAll(/[/ ]/g, '-'),
-        file: PIPELINE,
-        namespaces: [
-          ...(own === undefined ? [] : [fill(own)]),
-          ...commands.flatMap((words) => valuesOf(words, '-n|--namespace')),
-        ],
-        paths: [...charts.map(([chart]) => chart), ...applied.flatMap(local)],
-        values: Object.fromEntries(charts.filter(([, files]) => files.length > 0)),
-      },
+      { ...environment, paths: applied.flatMap(local), values: {} },
+      ...charts.map(({ chart, files, isBare }) => ({
+        ...environment,
+        paths: [chart],
+        values: isBare || files.length > 0 ? { [chart]: files } : {},
+      })),
     ];
   });
 }
@@ -69,7 +79,7 @@ function layersOf(pipeline: unknown, job: string, depth = 0): readonly unknown[]
 }
 
 const DEPLOYS =
-  /(?:^|\s)(helm\s(?:.*\s)?(?:upgrade|install)\s.*|kubectl\s(?:.*\s)?(?:apply|create|replace)\s.*)/;
+  /(?:^|\s)(helm\s(?:.*\s)?(?:upgrade|install)\s.*|kubectl\s(?:.*\s)?(?:apply|create|replace)\s.*|kustomize\sbuild\s.*|(?<=kubectl )kustomize\s.*)/;
 
 /** The words of each command that deploys. */
 const commandsOf = (script: string): readonly (readonly string[])[] =>

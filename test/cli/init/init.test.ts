@@ -145,6 +145,35 @@ review: {environment: review/$CI_COMMIT_REF_SLUG, script: [./deploy]}
     ]);
   });
 
+  it('gives an environment the overlay that its job builds', async () => {
+    for (const name of ['eu', 'us']) {
+      put(`k8s/${name}/kustomization.yaml`, `resources: [web.yaml]\nnamespace: ${name}\n`);
+      put(`k8s/${name}/web.yaml`, pod('one.example/web'));
+    }
+    put(
+      '.gitlab-ci.yml',
+      `a: {environment: production, script: [kustomize build k8s/eu | kubectl apply -f -]}
+b: {environment: staging, script: [kubectl kustomize k8s/us | kubectl apply -f -]}`,
+    );
+    expect((await environments()).match(/paths: .*/g)).toEqual(['paths: [k8s/eu]', 'paths: [k8s/us]']);
+  });
+
+  it('leaves no values file unchecked, and names the values that it has no place for', async () => {
+    put('chart/Chart.yaml', 'apiVersion: v2\nname: api\nversion: 1.0.0\n');
+    put('chart/templates/pod.yaml', pod('one.example/api:2'));
+    for (const file of ['chart/values-eu.yaml', 'a.yaml', 'b.yaml']) put(file, 'size: 1\n');
+    const script = ['chart/values-eu.yaml', 'a.yaml', 'b.yaml'].map(
+      (file) => `helm upgrade api chart -f ${file}`,
+    );
+    put('.gitlab-ci.yml', JSON.stringify({ live: { environment: 'production', script } }));
+    const { out } = await countersign(['init', folder]);
+    expect(read('countersign.yaml').match(/(?:paths|chart): .*/g)).toEqual([
+      'paths: ["."]',
+      'chart: [a.yaml]',
+    ]);
+    expect(out).toContain('note: the Project lacks a release of production: chart with b.yaml;');
+  });
+
   it('takes no component for an environment, and says what it did not fetch', async () => {
     put('overlays/dev/kustomization.yaml', 'kind: Component\n');
     put('web/kustomization.yaml', 'resources: [https://git.example/web.git//base?ref=v1]\n');
