@@ -16,7 +16,7 @@ const anyOf = (...patterns: readonly RegExp[]): string => patterns.map(({ source
 /** Text that a tool replaces. `unknowntocountersign` is what rendering writes for a value that only the cluster knows. */
 const VARIABLE = new RegExp(
   anyOf(
-    /\$\{[\w.:/]{1,200}(?::[-=])?\}|\$\([A-Z_][A-Z\d_]{0,200}\)|\$[A-Z][A-Z\d]{0,99}_[A-Z\d_]{1,200}\b|\$__(?:env|file)\{[^}\n]{1,200}\}/,
+    /\$\{(?:(?:env|file|vault|ssm|sm|secrets?):[\w.:/]{1,200}|[\w./]{1,200})(?::[-=]?)?\}|\$\([A-Z_][A-Z\d_]{0,200}\)|\$[A-Z][A-Z\d]{0,99}_[A-Z\d_]{1,200}\b|\$__(?:env|file)\{[^}\n]{1,200}\}/,
     /\{\{[^{}\n]{1,200}\}\}|#\{[\w.-]{1,200}\}#?|<(?:path|secret):[^<>\n]{1,300}>|unknowntocountersign/,
     /\bref\+[a-z\d]{1,30}:\/\/[^\s"']{1,300}|\b(?:op|bws?|sm|gcpsm|awssm|azurekv|doppler|infisical|keeper|vault):\/\/[^\s"'@]{1,300}/,
   ),
@@ -44,13 +44,21 @@ const IS_ABOUT = new RegExp(`(?:^| )(?:${ABOUT})$`);
 const IS_SETTING = new RegExp(
   `(?:^| )(?:${ABOUT}|hosts|address|addr|servers?|database|db|dbname|schema|region|zone|bucket|project|tenant|login|email|from|sender|protocol|scheme|driver|sslmode|ssl|tls|insecure|level|env|environment|tz|timezone|locale|proxy|org|organization|cluster|namespaces|(?:client|tenant|subscription|project|app|installation|account) id)$`,
 );
+/** `PASSWORD_APP_USER` is the password of that user. */
+const IS_OF_USER = /pass(?:word|wd)? .*user$/;
 const IS_PUBLIC = /(?:^| )(?:public key|pub|site key)$/;
-const IS_FILE =
-  /\.(?:ya?ml|json|toml|ini|conf|cfg|cnf|config|properties|env|xml|tm?pl|sh|hcl|alloy)$|^config$/i;
+const IS_FILE = /\.(?:ya?ml|json|toml|ini|conf|cfg|cnf|config|properties|env|xml|tm?pl|hcl|alloy)$|^config$/i;
+const SECRET_FILE = /(?:^|[-_.])(?:passwords?|secrets?|tokens?|credentials?|keys|users)\.\w+$/i;
 const PUBLIC_BLOCK = /-----BEGIN (CERTIFICATE|PUBLIC KEY)-----[A-Za-z\d+/=\s]*-----END \1-----/g;
 /** A password in an address, the hash of one, or a private key. */
 const CREDENTIAL =
   /:\/\/(?!git@)[^\s/@]{0,200}[^\s/@\uFFFC]@|[\w.-]:[^\s/@:\uFFFC]{1,200}@|\$(?:2[aby]|apr1|argon2\w{0,2}|[156])\$(?!\d\d\$\uFFFC)[\w./=]|PRIVATE KEY[A-Z ]{0,9}-----\s{0,9}[A-Za-z\d+/]/;
+/** A login whose password has a slash or follows one, as for Oracle, and a password in SQL. */
+const LOGIN =
+  /:\/\/[\w.-]{0,100}:(?!\d+\/)[^\s@\uFFFC]{1,200}@|(?:^|[:=\s])\w{1,100}\/[^\s/@\uFFFC]{1,200}@(?!sha256:|v\d)|identified by '[^\uFFFC]/i;
+/** A map or list of credentials, whose entries may have any name. */
+const SEVERAL =
+  /(?:passwords|tokens|secrets|credentials|api[_-]?keys)["']?:[ \t\r]{0,9}[\n{]\s{0,99}["']?([\w.@-]{1,100})["']?:[ \t]{0,40}["']?([^\s"',]{1,200})/gi;
 /** A name, and the first word of its value. */
 const ASSIGNMENT =
   /(?<![\w.-])([\w.-]{1,100})(?=["']?(?:[ \t]{0,40}[:=>]|[ \t])[ \t]{0,40}["']?([^\s"',;<]{0,200}))/g;
@@ -65,14 +73,15 @@ const wordsOf = (name: string): string =>
     .toLowerCase()
     .trim();
 
-const namesCredential = (name: string): boolean => SECRET_WORD.test(name) && !IS_ABOUT.test(wordsOf(name));
+const namesCredential = (name: string): boolean =>
+  SECRET_WORD.test(name) && (!IS_ABOUT.test(wordsOf(name)) || IS_OF_USER.test(wordsOf(name)));
 
 /** Whether a word looks like a token: it is long, and changes often between letters and digits, or between the cases. */
 const isRandom = (word: string): boolean =>
   (word.match(/\d[A-Za-z]/g) ?? []).length >= 2 || (word.match(/[a-z][A-Z](?![a-z]{2})/g) ?? []).length >= 3;
 
 function hasCredential(text: string): boolean {
-  if (CREDENTIAL.test(text) || /[\0\uFFFD]/.test(text)) return true;
+  if (CREDENTIAL.test(text) || LOGIN.test(text) || /[\0\uFFFD]/.test(text)) return true;
   if ((text.match(/[A-Za-z\d]{14,}|[\da-f]{8}(?:-[\da-f]{4}){3}/g) ?? []).some(isRandom)) return true;
   // A comment is prose, unless it has an assignment.
   const settings = text.replaceAll(/^[ \t]*[#;][^:=\n]*$|-----(?:BEGIN|END) [A-Z ]{1,40}-----/gm, '');
@@ -80,6 +89,9 @@ function hasCredential(text: string): boolean {
   const joined = settings
     .replaceAll(/["',]{0,2}\s{1,40}"?value"?:|:(?: [|>][-+]?\s+|\s+- (?![\w"]+:)| \[(?=[^\]]))/g, ': ')
     .replaceAll(/\b(?:Bearer|Basic) /g, 'token ');
+  const entries = [...settings.matchAll(SEVERAL)];
+  if (entries.some(([, name = '', value = '']) => !IS_SETTING.test(wordsOf(name)) && !NO_VALUE.test(value)))
+    return true;
   return [...joined.matchAll(ASSIGNMENT)].some(
     ([, name = '', value = '']) => namesCredential(name) && !NO_VALUE.test(value),
   );
@@ -96,6 +108,8 @@ function classOf(key: string, written: string): HarmlessValues[string] | undefin
   const words = wordsOf(key);
   if (IS_SETTING.test(words) && words.endsWith(' id') && /^[\w.-]+$/.test(text)) return 'setting';
   if (hasCredential(text)) return undefined;
+  // In `passwords.yaml`, each entry may be one.
+  if (IS_FILE.test(key) && SECRET_FILE.test(key) && !text.includes(FILLED)) return undefined;
   const isFile = (IS_FILE.test(key) || key === '.dockerconfigjson') && /[:=]\s|=.*\n|":|\s\{|<\//.test(text);
   const isAddress = /^[a-z][\w+:]*:\/\/\S+$/.test(text) && (text.includes(FILLED) || !SECRET_WORD.test(key));
   // The address of a webhook is its credential, and `name:word` may be a login.
@@ -134,7 +148,8 @@ export function generatedValues(first: JsonValue, second: JsonValue): readonly s
   const others = new Map([...textsOf(second)].map(({ pointer, text }) => [pointer, text]));
   return [...textsOf(first)].flatMap(({ pointer, text }) => {
     const other = others.get(pointer) ?? text;
-    if (other === text || text.length > MAX_LENGTH) return [];
+    // `htpasswd` hashes a password of the values with a random salt.
+    if (other === text || text.length > MAX_LENGTH || /\$2[aby]\$\d\d\$/.test(text)) return [];
     const staying = new Set(other.match(WORD));
     const rest = text.replaceAll(WORD, (word) => (staying.has(word) ? word : FILLED));
     // Random punctuation can leave short words that are equal by chance.

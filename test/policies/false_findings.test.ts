@@ -218,6 +218,13 @@ describe('a value of a Secret', () => {
     ['app.yaml', 'tokens:\n  - kettle\n'],
     ['app.yaml', 'env:\n- name: DB_PASSWORD\n  value: kettle\n'],
     ['app.yaml', 'header:\n  Authorization: Bearer kettle\n'],
+    ['app.yaml', 'passwords:\n  admin: kettle\n'],
+    ['app.yaml', ['password: $', '{DB_PASSWORD:kettle}'].join('')],
+    ['passwords.yaml', 'admin: kettle\n'],
+    ['PASSWORD_APP_USER', 'kettle'],
+    ['DB_URL', 'jdbc:oracle:thin:shop/kettle@db:1521/shop'],
+    ['DB_URL', 'postgres://shop:ket/tle@db/shop'],
+    ['init.sh', 'DB=shop\nmysql -pkettle\n'],
     ['redis.conf', 'port = 1\nrequirepass kettle\n'],
     ['.dockerconfigjson', '{"auths":{"r.example":{"auth":"YTpi"}}}'],
   ])('is denied: %s is %j', (key, text) => {
@@ -229,6 +236,7 @@ describe('a value of a Secret', () => {
     ['postgres://shop:a8Xk2@db', 'postgres://shop:Zq71p@db', true],
     ['salt: a8Xk2\npassword: kettle', 'salt: Zq71p\npassword: kettle', false],
     ['-----BEGIN RSA PRIVATE KEY-----\na8Xk2', '-----BEGIN RSA PRIVATE KEY-----\nZq71p', true],
+    ['admin:$2a$10$a8Xk2', 'admin:$2a$10$Zq71p', false],
     ['kettle', 'kettle', false],
   ])('that renders as %j and as %j is generated: %s', (first, second, is) => {
     expect(generatedValues(secret('a', first), secret('a', second))).toEqual(is ? ['/data/a'] : []);
