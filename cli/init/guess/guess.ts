@@ -123,12 +123,10 @@ function placeCommon(drafts: readonly Draft[]): readonly Guess[] {
   });
 }
 
-function mayLeaveValues({ values: named = {} }: Guess, { sightings }: Repository): boolean {
-  const own = sightings.filter(({ values, targets }) => values !== undefined && targets === undefined);
-  return [...Map.groupBy(own, ({ path }) => path)].some(([chart, all]) =>
-    all.some(({ values }) => String(values) !== String(named[chart] ?? all[0]?.values)),
-  );
-}
+/** Whether a chart has values files. Those that the environment does not name, also later ones, must not go unchecked. */
+const hasValues = ({ values = {} }: Guess, { sightings }: Repository): boolean =>
+  Object.keys(values).length > 0 ||
+  sightings.some((one) => one.values !== undefined && one.targets === undefined);
 
 /** Adds each common path to the environments that have its namespaces. A path that fits none is checked as the rest. */
 function withPaths(
@@ -139,7 +137,7 @@ function withPaths(
   // With paths, the values files that an environment does not use are checked as the rest.
   if (guesses.length === 1)
     return guesses.map(({ checked: _, ...only }) =>
-      mayLeaveValues(only, repository) ? { ...only, checked: ['.'] } : only,
+      hasValues(only, repository) ? { ...only, checked: ['.'] } : only,
     );
   const parts = [
     ...Map.groupBy(
