@@ -17,6 +17,8 @@ export interface ChartRun {
   readonly isInstead?: true;
   /** Set for the bare defaults of a chart that has real values too. */
   readonly isSpare?: true;
+  /** Set if the values may be only a part of the real ones. */
+  readonly isLoose?: true;
 }
 
 export interface RenderingContext {

@@ -69,7 +69,7 @@ export function valuesOfCharts(
     const keys = topKeys(textOf(file));
     return keys.filter((key) => known.has(key)).length / Math.max(1, keys.length);
   };
-  const found = files.flatMap((file) => {
+  const found = files.flatMap((file): readonly (Omit<FoundValues, 'common'> & { chart: string })[] => {
     const inside = charts.filter((chart) => isBelow(file, chart)).sort((a, b) => b.length - a.length)[0];
     const path = slashed(relative(inside ?? folder, file));
     if (

@@ -37,6 +37,17 @@ async function findings(...flags: readonly string[]): Promise<readonly unknown[]
 }
 
 describe('the values files of a chart', () => {
+  it('in config/ may lack a value, and the defaults count if all of them do', async () => {
+    write({ ...chart('null'), 'config/south.yaml': 'mode: null\n' });
+    expect((await findings('--policy', 'main.rego'))[0]).toBe(3);
+    write({ 'config/north.yaml': 'mode: debug\n' });
+    expect(await findings('--policy', 'main.rego')).toEqual([
+      1,
+      '- warn web/templates/a.yaml',
+      '- fail web (../config/north.yaml)',
+    ]);
+  });
+
   it('lie on the common ones, each give a finding, and are not counted as skipped', async () => {
     const values = {
       'web/values/common.yaml': 'mode: debug\n',
