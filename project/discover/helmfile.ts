@@ -21,7 +21,7 @@ import { findNothing } from '../../engine/render/remote.ts';
 import { type HelmfileRun, runsOf } from './helmfile_environments.ts';
 import { type Direct, delivered, refusalOf } from './rendering.ts';
 import type { FolderContents } from './search.ts';
-import { betterApis } from './served.ts';
+import { withBetterApis } from './served.ts';
 import { chartJob, type ManifestReadOptions } from './settings.ts';
 
 interface RenderedHelmfiles {
@@ -231,17 +231,14 @@ const UNVALIDATED = 'values.schema.json refers to an address, so the values were
 /** Renders a chart as `helmfile apply` would, which unlike `helmfile template` asks the cluster for its APIs. */
 async function asInstalled(source: ChartSource, by: ManifestReadOptions): Promise<RenderedStream> {
   const { job } = source;
-  const withJob = (change: Partial<typeof job>): ChartSource => ({ ...source, job: { ...job, ...change } });
   const first = await by.renderer.chart(source).catch(refusalOf);
   if (first instanceof EngineError) {
     if (job.skipSchema || first.code !== 'RENDER_REMOTE' || !first.message.includes('schema(s)')) throw first;
     // A schema only refuses values, so the objects are the same without it.
-    const rendered = await asInstalled(withJob({ skipSchema: true }), by);
+    const rendered = await asInstalled({ ...source, job: { ...job, skipSchema: true } }, by);
     return { ...rendered, warnings: [...rendered.warnings, UNVALIDATED] };
   }
-  const better = betterApis(first.source, [], job.kubeVersion);
-  const apiVersions = [...(job.apiVersions ?? []), ...better];
-  return better.length === 0 ? first : by.renderer.chart(withJob({ apiVersions }));
+  return withBetterApis(first, source, by.renderer);
 }
 
 function asRelease(

@@ -12,6 +12,7 @@ import { renderSources } from './gitops.ts';
 import { inPart } from './outcome.ts';
 import { type Direct, named, type RenderingContext, refusalOf } from './rendering.ts';
 import type { FolderContents } from './search.ts';
+import { withBetterApis } from './served.ts';
 
 /** The renderings of a folder, with the errors of charts and overlays that could not be rendered. */
 export interface RenderedFolder {
@@ -82,13 +83,14 @@ function joined(found: readonly Source[], applied: readonly Source[]): readonly 
 }
 
 /** Renders a chart with each set of values. If all fail, the fallback values are tried until one works. */
-async function runCharts(folder: string, { renderer, runsOf }: RenderingContext): Promise<Direct> {
+async function runCharts(folder: string, { renderer, runsOf, mayLack }: RenderingContext): Promise<Direct> {
   const runs = runsOf(folder).map(({ label, source, isInstead, isSpare, isLoose }) => ({
     isInstead,
     isSpare,
     run: () =>
       renderer.chart(source).then(
-        (rendered) => named(rendered, label),
+        async (rendered) =>
+          named(mayLack ? await withBetterApis(rendered, source, renderer) : rendered, label),
         (error: unknown) => (isLoose ? withoutObjects(`${folder} (${label})`, error) : Promise.reject(error)),
       ),
   }));

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Many charts ask the cluster which version of a kind it serves, and fall back to an old one. Flux and Argo CD pass the answer to the
+// Many charts ask the cluster which version of a kind it serves, and fall back to an old one. An installation passes the answer to the
 // chart, but `helm template` does not. This file finds the answers that a rendering has lacked.
 import { type Document, fieldOf, type Source, textField } from '../../engine/manifest/index.ts';
+import type { ChartSource, RenderedStream, Renderer } from '../../engine/render/index.ts';
 import { groupOf, KUBERNETES_MINOR, preferredApiVersion, servedVersions } from '../../engine/schema/index.ts';
 
 /**
@@ -26,6 +27,18 @@ export function betterApis(
     return best === used ? [] : [best, `${best}/${kind}`];
   });
   return [...new Set(apis)].sort();
+}
+
+/** Renders a chart again if it has lacked such an API of Kubernetes. `first` is its rendering without. */
+export async function withBetterApis(
+  first: RenderedStream,
+  chart: ChartSource,
+  renderer: Renderer,
+): Promise<RenderedStream> {
+  const { job } = chart;
+  const better = betterApis(first.source, [], job.kubeVersion);
+  const apiVersions = [...(job.apiVersions ?? []), ...better];
+  return better.length === 0 ? first : renderer.chart({ ...chart, job: { ...job, apiVersions } });
 }
 
 /** The versions of a kind that an object has itself, or serves as its CRD. */

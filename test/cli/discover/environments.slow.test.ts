@@ -48,6 +48,14 @@ describe('the values files of a chart', () => {
     ]);
   });
 
+  it('are rendered with the API that replaces a beta version', async () => {
+    const version = '{{ ternary "v1" "v1beta1" (.Capabilities.APIVersions.Has "batch/v1/CronJob") }}';
+    const job = `apiVersion: batch/${version}\nkind: CronJob\nmetadata: {name: web}\n`;
+    const rule = 'package main\ndeny contains "old" if input.apiVersion != "batch/v1"\n';
+    write({ ...chart('quiet'), 'web/templates/a.yaml': job, 'main.rego': rule });
+    expect(await findings('--policy', 'main.rego')).toEqual([0]);
+  });
+
   it('lie on the common ones, each give a finding, and are not counted as skipped', async () => {
     const values = {
       'web/values/common.yaml': 'mode: debug\n',
