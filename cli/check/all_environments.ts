@@ -170,7 +170,7 @@ function underHeading(heading: string, io: Io): Io {
       io.out(text);
     },
     err: (text) => {
-      head('err');
+      if (text !== '') head('err');
       io.err(text);
     },
   };

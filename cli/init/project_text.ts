@@ -66,7 +66,7 @@ const pathLines = ({ checked, values }: Guess): readonly string[] => [
     ? []
     : ['    # what countersign check reads for this environment', `    paths: ${flow(checked)}`]),
   ...(values === undefined ? [] : ['    # the values files of each chart', '    values:']),
-  ...Object.entries(values ?? {}).map(([chart, files]) => `      ${scalar(chart)}: ${flow(files)}`),
+  ...Object.entries(values ?? {}).map(([chart, files]) => `      ${scalar(chart)}: ${flow(files, 6)}`),
 ];
 
 /** Used if no image was found: the rule needs a registry, and images without one come from here. */
@@ -80,7 +80,7 @@ const packLines = ({ registries }: Guess, packVersion: number): readonly string[
   `          # ${registries.length === 0 ? 'no image was found, so enter your own; ' : ''}the registries that images may come from: host, or host/path`,
   '          # for the webhook, add those of injected sidecars and of images that operators start',
   '          images.registry:',
-  `            registries: ${flow(registries.length === 0 ? [DEFAULT_REGISTRY] : registries)}`,
+  `            registries: ${flow(registries.length === 0 ? [DEFAULT_REGISTRY] : registries, 12)}`,
 ];
 
 const PATHS_SHOWN = 3;
@@ -109,11 +109,12 @@ const scalar = (text: string): string =>
 
 const WIDTH = 100;
 
-/** A list on one line, or one item a line if it is long. */
-const flow = (items: readonly string[]): string => {
+/** A list on one line, or one item a line if it is long. `depth` is the indentation of its key. */
+const flow = (items: readonly string[], depth = 4): string => {
+  const indent = ' '.repeat(depth);
   const texts = items.map(scalar);
   const line = `[${texts.join(', ')}]`;
   return line.length <= WIDTH
     ? line
-    : `[\n${texts.map((text) => `              ${text},\n`).join('')}            ]`;
+    : `[\n${texts.map((text) => `${indent}  ${text},\n`).join('')}${indent}]`;
 };
