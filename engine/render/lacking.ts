@@ -5,7 +5,7 @@ import { API_HINT, renderFailure } from './failure/tool.ts';
 import type { HelmJob, RenderFile, RenderResponse } from './program.ts';
 
 /** A request to Helm with its answer, and how it differs from the one that the user asked for. */
-export interface Attempt {
+interface Attempt {
   readonly parts: readonly RenderFile[];
   readonly helm: HelmJob;
   readonly response: RenderResponse;

@@ -19,7 +19,7 @@ import { patched } from './patched.ts';
 import type { ValueStep } from './program.ts';
 import { findSetting, valuesOf } from './trace/values.ts';
 
-export interface UnfetchedChart {
+interface UnfetchedChart {
   /** The name of the release or dependency. */
   readonly name: string;
   readonly namespace: string | undefined;
