@@ -37,14 +37,18 @@ export interface DecodeState {
 /** A whole value that envsubst, a CI service or sed would replace: `${NAME}`, `$NAME`, `$(NAME)`, `#{NAME}#`, `__NAME__`, `{{ NAME }}`. */
 const VARIABLE = /^(?:\$\{.+\}\w*|\$[A-Z_][A-Z0-9_]*|\$\(.+\)|#\{.+\}#?|__\w+__|\{\{.+\}\})$/;
 
+export const isVariable = (value: unknown): boolean => typeof value === 'string' && VARIABLE.test(value);
+export const VARIABLE_HINT =
+  'check the file after its variables are replaced, as in: envsubst < FILE | countersign check -';
+
 /** Adds a fault for a value of the wrong type. Returns a placeholder, because the text of an object with faults is not used. */
 export function refuseType(state: DecodeState, expected: string, value: unknown): string {
-  if (typeof value === 'string' && VARIABLE.test(value)) {
+  if (isVariable(value)) {
     state.faults.push({
       is: 'type',
       pointer: pointerOf(state.path),
       message: `expected ${expected}, found a variable that is not replaced yet`,
-      hint: 'check the file after its variables are replaced, as in: envsubst < FILE | countersign check -',
+      hint: VARIABLE_HINT,
     });
     return 'null';
   }

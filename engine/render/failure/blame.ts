@@ -9,6 +9,8 @@ import { shownPath } from '../root.ts';
 import { encodingError } from '../text.ts';
 
 const UNSET = /variable not set \(strict mode\): "(\w+)"/;
+/** The end of the message for a variable of Flux that nobody sets. */
+export const IS_UNSET = 'is not set and has no default';
 const TEXT = /\.(?:ya?ml|json)$/;
 
 /**
@@ -109,7 +111,7 @@ const leftOut = (path: string): EngineError =>
 function unset(name: string, files: readonly RenderFile[]): EngineError {
   const uses = new RegExp(`\\$\\{#?${name}\\b`);
   const location = files.map((file) => locateMatch(file, uses)).find((place) => place !== undefined);
-  return new EngineError('RENDER_FAILED', `variable ${JSON.stringify(name)} is not set and has no default`, {
+  return new EngineError('RENDER_FAILED', `variable ${JSON.stringify(name)} ${IS_UNSET}`, {
     ...(location === undefined ? {} : { location }),
     hint: `set it in "spec.postBuild.substitute", give a default as \${${name}:=text}, or write $\${${name}} if it is literal text, as in a script`,
   });

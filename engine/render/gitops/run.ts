@@ -4,6 +4,7 @@ import { EngineError } from '../../error.ts';
 import type { UncheckedPart } from '../../evaluate/decide/parts.ts';
 import { type Document, fieldOf, textField, tryReadDocuments } from '../../manifest/index.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
+import { IS_UNSET } from '../failure/blame.ts';
 import type { KustomizeSource, RenderedStream, Renderer } from '../render.ts';
 import type { Plan } from './context.ts';
 import { isHarmless, isSecretValue, isText, STAND_IN, standInFor, textsIn, type Unknown } from './unknown.ts';
@@ -95,8 +96,7 @@ async function build(
   try {
     return { rendered: await tools.renderer.kustomize(source), uses: [] };
   } catch (error) {
-    if (!(tools.mayLack && error instanceof EngineError && error.message.includes('variable not set')))
-      throw error;
+    if (!(tools.mayLack && error instanceof EngineError && error.message.endsWith(IS_UNSET))) throw error;
     return withVariables(source, { objects: [] }, tools);
   }
 }

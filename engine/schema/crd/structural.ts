@@ -3,10 +3,10 @@
 // items, because it can suggest similar field names. Ajv checks limits, patterns, formats, enums and combinations. Only the API server
 // evaluates CEL rules.
 import { isRecord } from '../../../base/json/fields.ts';
-import { pointerOf } from '../../../base/json/pointer.ts';
+import { parsePointer, pointerOf } from '../../../base/json/pointer.ts';
 import { compileSchema } from '../../config/schema.ts';
 import { readTyped } from '../read.ts';
-import { type DecodeFault, isNumber } from '../state.ts';
+import { type DecodeFault, isNumber, isVariable, VARIABLE_HINT } from '../state.ts';
 import { kindOf, structOf } from '../table.ts';
 import { formatOf } from './format.ts';
 import { repeatedItems } from './lists.ts';
@@ -29,15 +29,23 @@ export function compileStructural(
   return (exact, value) => {
     // The root is checked like an embedded resource: it has apiVersion, kind and metadata even if the schema omits them.
     const faults = faultsOf({ ...schema, [EMBEDDED]: true }, exact, []);
-    if (faults.some(({ is }) => is === 'type')) return faults;
+    if (faults.some(({ is }) => is === 'type')) return faults.map(withHint(value));
     // Each object gets a new budget for matching patterns, which limits the time that it can take.
     budget.steps = STEPS_MAX;
     return [
       ...faults,
       ...validate(value).map(({ pointer, message }): DecodeFault => ({ is: 'value', pointer, message })),
-    ];
+    ].map(withHint(value));
   };
 }
+
+/** Explains a fault whose value is a variable that is not replaced yet. */
+const withHint =
+  (object: unknown) =>
+  (fault: DecodeFault): DecodeFault => {
+    const value = parsePointer(fault.pointer).reduce((one, key) => Reflect.get(Object(one), key), object);
+    return fault.is !== 'field' && isVariable(value) ? { ...fault, hint: VARIABLE_HINT } : fault;
+  };
 
 const EMBEDDED = 'x-kubernetes-embedded-resource';
 const PRESERVING = 'x-kubernetes-preserve-unknown-fields';

@@ -90,6 +90,15 @@ async function read(files: Readonly<Record<string, string>>, mayLack = true): Pr
 const whole = (...pods: readonly object[]): object => ({ pods, unchecked: [], errors: [] });
 
 describe('a Flux repository', () => {
+  it('leaves a variable that nobody sets empty, unless the check signs', async () => {
+    const files = {
+      'ks.yaml': applies('a', './a', 'postBuild: {substitute: {A: b}}'),
+      'a/pod.yaml': pod(`{hostname: "a${variable('A')}${variable('X')}"}`),
+    };
+    expect(await read(files)).toEqual(whole({ hostname: 'ab' }));
+    expect(await read(files, false)).toMatchObject({ errors: [expect.stringContaining('"X" is not set')] });
+  });
+
   it('gives each cluster the chart version that its own variables choose', async () => {
     const cluster = (name: string, tag: string) => ({
       [`clusters/${name}/ks.yaml`]:

@@ -46,6 +46,21 @@ describe('formats in a CRD schema', () => {
   });
 });
 
+describe('a variable that is not replaced', () => {
+  it.each(['{type: integer}', '{type: string, enum: [a]}'])(
+    'gets a hint where the schema is %s',
+    (schema) => {
+      const kinds = definitions(schema);
+      const hints = read(
+        '{apiVersion: a.example/v1, kind: A, spec: $NAME}\n---\n{apiVersion: a.example/v1, kind: A, spec: b}',
+      )
+        .flatMap((document) => kinds.faultsOf(document))
+        .map(({ hint }) => hint);
+      expect(hints).toEqual([expect.stringContaining('envsubst'), undefined]);
+    },
+  );
+});
+
 describe('patterns', () => {
   it.each([
     ['^a+$', 'aaa', []],
