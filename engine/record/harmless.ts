@@ -3,7 +3,7 @@
 // as a credential unless it is clearly something else.
 import { pointerOf } from '../../base/json/pointer.ts';
 import { type Document, fieldOf, isObject, type JsonValue } from '../manifest/document.ts';
-import { isPlaceholder, isSecret } from './secret.ts';
+import { isEncrypted, isPlaceholder, isSecret } from './secret.ts';
 
 /**
  * The harmless values of a Secret, by JSON pointer. A chart has `generated` a value at random. A `reference` names a secret that is kept
@@ -29,14 +29,14 @@ const REFERENCE = new RegExp(
   `^(?:${anyOf(
     /op:\/\/[^\n@]+|(?:>>)?vault:[\w./-]+#\S+|vault:[\w.-]+\/[\w./-]+|(?:bws?|bitwarden):[\w/-]+|arn:aws[\w-]*:(?:secretsmanager|ssm|kms):\S+/,
     /(?:gcp:secretmanager:)?projects\/[\w-]+\/secrets\/[\w/-]+|@Microsoft\.KeyVault\(.+\)|ENC\[[\w-]+,.+\]|\{cipher\}.+/,
-    /<[a-z][a-z _-]*>|__[a-z_]+__|(?:replace|fill)[ _-]?(?:me|this|in)|placeholder|redacted/,
+    /<[a-z][a-z _-]*(?: [a-z]+\d[a-z]* [a-z ]+)?>|__[a-z_]+__|(?:replace|fill)[ _-]?(?:me|this|in)|placeholder|redacted|missing/,
   )})$`,
   'i',
 );
 
 /** Words in the names of credentials. */
 const SECRET_WORD =
-  /pass|pwd|(?<![a-z])pw(?![a-z])|secret|token|key|cred|auth(?!or)|authorization|bearer|salt|seed|psk|cookie|licen[cs]e|private|webhook|community|signature|(?<![a-z])(?:pin|sig)(?![a-z])/i;
+  /pass|pwd|(?<![a-z])pw(?![a-z])|secret|token|key(?!cloak)|cred|auth(?!or|entik)|authorization|bearer|salt|seed|psk|cookie|licen[cs]e|private|webhook|community|signature|(?<![a-z])(?:pin|sig)(?![a-z])/i;
 /** The last words of names whose values say where or how, even after such a word: `tokenUrl`, `password_file`. */
 const ABOUT =
   'url|uri|endpoint|host|hostname|port|name|username|user|file|path|dir|type|method|mode|provider|enabled|disabled|header|timeout|ttl|interval|length|issuer|audience|scopes?|realm|domain|namespace|version|algorithm|ref';
@@ -52,7 +52,7 @@ const SECRET_FILE = /(?:^|[-_.])(?:passwords?|secrets?|tokens?|credentials?|keys
 const PUBLIC_BLOCK = /-----BEGIN (CERTIFICATE|PUBLIC KEY)-----[A-Za-z\d+/=\s]*-----END \1-----/g;
 /** A password in an address, the hash of one, or a private key. */
 const CREDENTIAL =
-  /:\/\/(?!git@)[^\s/@]{0,200}[^\s/@\uFFFC]@|[\w.-]:[^\s/@:\uFFFC]{1,200}@|\$(?:2[aby]|apr1|argon2\w{0,2}|[156])\$(?!\d\d\$\uFFFC)[\w./=]|PRIVATE KEY[A-Z ]{0,9}-----\s{0,9}[A-Za-z\d+/]/;
+  /:\/\/(?!git@)[^\s/@]{0,200}[^\s/@\uFFFC]@|[\w.-](?<!\bmailto):[^\s/@:\uFFFC]{1,200}@|\$(?:2[aby]|apr1|argon2\w{0,2}|[156])\$(?!\d\d\$\uFFFC)[\w./=]|PRIVATE KEY[A-Z ]{0,9}-----\s{0,9}[A-Za-z\d+/]/;
 /** A login whose password has a slash or follows one, as for Oracle, and a password in SQL. */
 const LOGIN =
   /:\/\/[\w.-]{0,100}:(?!\d+\/)[^\s@\uFFFC]{1,200}@|(?:^|[:=\s])\w{1,100}\/[^\s/@\uFFFC]{1,200}@(?!sha256:|v\d)|identified by '[^\uFFFC]/i;
@@ -64,6 +64,28 @@ const ASSIGNMENT =
   /(?<![\w.-])([\w.-]{1,100})(?=["']?(?:[ \t]{0,40}[:=>]|[ \t])[ \t]{0,40}["']?([^\s"',;<]{0,200}))/g;
 const NO_VALUE =
   /^(?:true|false|yes|no|on|off|null|none|~|[=:{[\]}]*|.*\uFFFC[}\]]*|\/[a-z]+\/[\w./-]+|token)$/i;
+/** Pairs of a key and a value that make a setting, unless the key names a credential. Words may be joined, as in `BATCHSIZE`. */
+const PLAIN_SETTINGS: readonly (readonly [key: RegExp, value: RegExp])[] = [
+  // A small number or a duration, a path, and an image, under any key.
+  [/./, /^(?:\d\d?|\d{1,4}(?:ms|[smhd])|none|round.robin)$/i],
+  [/./, /^~?\/\.?[a-z]+(?:\/[\w.-]+)+$/],
+  [/./, /^[a-z\d-]+(?:\.[a-z\d-]+)+(?::\d+)?(?:\/[a-z\d._-]+)+:[\w.-]+$/],
+  [
+    /(?:(?<!sup)port|size|(?<!ac)count|limit|seconds|duration|interval|timeout|retries|\bmax.+s)$/,
+    /^\d{1,10}[a-z]{0,2}$/i,
+  ],
+  [
+    /(?:format|priority|level|precision|compression|index|prefix|suffix|name|namespace|type|template|canned ?acl)$/,
+    /^[\w./<>-]{1,63}$/,
+  ],
+  [/(?:^| )image(?: base)?$/, /^[\w./:%()-]+$/],
+  [/repository$/, /^(?:s3|b2|gs|azure|swift):[\w./:\uFFFC-]+$/],
+];
+/** How a client logs in or calls a webhook. Such a key has the name of a credential, so only these values pass. */
+const METHOD = /(?:method|mechanism)=(?:get|post|put|plain|login|scram-sha-\d+)$/i;
+/** The entries that SOPS adds to an encrypted file of variables. */
+const SOPS_ENTRY =
+  /^sops_(?:lastmodified|(?:un)?encrypted_(?:suffix|regex)|shamir_threshold|(?:age|pgp|kms|gcp_kms|azure_kv|hc_vault|key_groups)__list_\d+__map_\w+)$/;
 /** Longer values are not searched, and count as credentials. */
 const MAX_LENGTH = 256 * 1024;
 
@@ -97,6 +119,11 @@ function hasCredential(text: string): boolean {
   );
 }
 
+const isPlainSetting = (key: string, text: string): boolean =>
+  SECRET_WORD.test(key)
+    ? METHOD.test(`${wordsOf(key)}=${text}`) && !text.includes('=')
+    : PLAIN_SETTINGS.some(([name, value]) => name.test(wordsOf(key)) && value.test(text));
+
 function classOf(key: string, written: string): HarmlessValues[string] | undefined {
   const whole = written.trim();
   if (whole.length > MAX_LENGTH || whole === '') return undefined;
@@ -115,7 +142,7 @@ function classOf(key: string, written: string): HarmlessValues[string] | undefin
   // The address of a webhook is its credential, and `name:word` may be a login.
   const isLogin = /^[\w.-]+:(?!\/\/|\d+(?:$|[,/]))/.test(text) && !text.startsWith('jdbc:');
   const isSetting = IS_SETTING.test(words) && !namesCredential(key) && !/webhook/i.test(key) && !isLogin;
-  return isFile || isAddress || isSetting ? 'setting' : undefined;
+  return isFile || isAddress || isSetting || isPlainSetting(key, text) ? 'setting' : undefined;
 }
 
 /** The values of a Secret as text, with their keys and JSON pointers. */
@@ -133,8 +160,11 @@ function* textsOf(secret: JsonValue): Generator<{ key: string; pointer: string; 
 /** The harmless values of a Secret. For stored inputs, whose values are masked, they are those that were stored. */
 export function harmlessValuesOf({ value, generated, harmless }: Document): HarmlessValues {
   if (harmless !== undefined || !isSecret(value)) return harmless ?? {};
+  const texts = [...textsOf(value)];
+  const hasSops = texts.some(({ key, text }) => key === 'sops_mac' && isEncrypted(text));
   return Object.fromEntries(
-    [...textsOf(value)].flatMap(({ key, pointer, text }) => {
+    texts.flatMap(({ key, pointer, text }) => {
+      if (hasSops && SOPS_ENTRY.test(key)) return [[pointer, 'setting']];
       const found = generated?.includes(pointer) === true ? 'generated' : classOf(key, text);
       return found === undefined ? [] : [[pointer, found]];
     }),

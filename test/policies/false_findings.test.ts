@@ -189,6 +189,20 @@ describe('a value of a Secret', () => {
     ['url', 'git@git.example:shop/web.git'],
     ['DB_HOST', 'db.shop:5432'],
     ['username', 'shop'],
+    ['AUTHENTIK_LOG_LEVEL', 'debug'],
+    ['KEYCLOAK_REALM', 'shop'],
+    ['MQTT_QOS', '0'],
+    ['FLUSH', '30s'],
+    ['GEOIP', '/geoip/GeoLite2-City.mmdb'],
+    ['SIDECAR', 'm.example/shop/web:main'],
+    ['SIDECAR_IMAGE', 'web:1'],
+    ['SEARCH_BATCHSIZE', '5242880'],
+    ['CHAT_OUTPUTFORMAT', 'all'],
+    ['SMTP_AUTHMECHANISM', 'plain'],
+    ['RESTIC_REPOSITORY', 's3:unknowntocountersign/shop'],
+    ['api-key', 'MISSING'],
+    ['app.yaml', 'contact: mailto:team@shop.example'],
+    ['identity.key', '<place-holder for libp2p private key>'],
     ['VAPID_PUBLIC_KEY', 'B9f2c41d7b83e05a6c1f4'],
     ['AZURE_CLIENT_ID', '3f2b8c1e-7a4d-4e9b-9c55-0d1e2f3a4b5c'],
     ['DATABASE_URL', 'postgres://shop:$(DB_PASSWORD)@db/shop'],
@@ -208,6 +222,20 @@ describe('a value of a Secret', () => {
     ['password', 'kettle$(SUFFIX)'],
     ['password', ['$', '{PASSWORD:=kettle}'].join('')],
     ['admin', 'kettle'],
+    ['admin', '123456'],
+    ['support', '123456'],
+    ['account', '123456'],
+    ['billing-service', 'kettle'],
+    ['AUTHENTIK_SECRET_KEY', 'kettle'],
+    ['KEYCLOAK_ADMIN', 'kettle'],
+    ['PASSWORD', '12'],
+    ['PASSWORD', '/ket/tle'],
+    ['TOKEN_PREFIX', 'kettle'],
+    ['SMTP_AUTHMECHANISM', 'kettle'],
+    ['CHAT', '/hooks/9f2c41d7b83e05a6c1f4'],
+    ['SEARCH_INDEX', '9f2c41d7b83e05a6c1f4'],
+    ['RESTIC_REPOSITORY', 's3:https://shop:kettle@s3.example/shop'],
+    ['sops_kms__list_0__map_enc', 'kettle'],
     ['user', 'shop:kettle'],
     ['url', 'https://shop:kettle@charts.example'],
     ['url', 'https://kettle@charts.example'],
@@ -229,6 +257,18 @@ describe('a value of a Secret', () => {
     ['.dockerconfigjson', '{"auths":{"r.example":{"auth":"YTpi"}}}'],
   ])('is denied: %s is %j', (key, text) => {
     expect(found(secret(key, text))).toEqual([`secrets.plaintext /data/${key}`]);
+  });
+
+  it('that SOPS added to a file of variables is no credential', () => {
+    const stringData = {
+      sops_mac: 'ENC[AES256_GCM,data:c2hvcA==,iv:aXY=,tag:dGFn,type:str]',
+      sops_lastmodified: '2026-04-22T16:51:23Z',
+      sops_kms__list_0__map_enc: 'AQICAHgL6WvsvxWJrxwLulz1m91xJ5',
+      sops_password: 'kettle',
+    };
+    expect(found({ apiVersion: 'v1', kind: 'Secret', metadata, stringData })).toEqual([
+      'secrets.plaintext /stringData/sops_password',
+    ]);
   });
 
   it.each<[string, string, boolean]>([
