@@ -4,6 +4,7 @@ import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { isObject, type JsonValue } from '../../manifest/index.ts';
 import { YamlError, type YamlReader } from '../../toolchain/yaml.ts';
 import { openRootedReader } from '../folder.ts';
+import { STAND_IN } from '../gitops/unknown.ts';
 import type { ValueStep } from '../program.ts';
 import { decodeValuesFile } from '../text.ts';
 import { addressIn, fetchedAt } from './chart.ts';
@@ -171,14 +172,19 @@ export function documentsOf(
   }
 }
 
-/** The steps without their unknown values, since a marker in an object would cause false findings. */
+/** The key of a credential. Without a value, the chart would use its default password, which is never deployed. */
+const CREDENTIAL_KEY = /(?:password|token|api_?key|^pat)$/i;
+
+/** The steps without their unknown values, since a marker in an object would cause false findings. A credential gets a stand-in. */
 export function withoutMarkers(steps: readonly ValueStep[], yaml: YamlReader): readonly ValueStep[] {
   const isKnown = (value: JsonValue): boolean => typeof value !== 'string' || markersIn(value).length === 0;
   const known = (value: JsonValue): JsonValue => {
     if (Array.isArray(value)) return value.filter(isKnown).map(known);
     if (!isObject(value)) return value;
     return Object.fromEntries(
-      Object.entries(value).flatMap(([key, one]) => (isKnown(one) ? [[key, known(one)]] : [])),
+      Object.entries(value).flatMap(([key, one]) =>
+        isKnown(one) ? [[key, known(one)]] : CREDENTIAL_KEY.test(key) ? [[key, STAND_IN]] : [],
+      ),
     );
   };
   return steps.flatMap((step) => {

@@ -70,6 +70,11 @@ const filesOf = (plans: readonly Plan[]): readonly string[] =>
     .flatMap((one) => (one.kind === 'files' ? one.sources : []))
     .map(({ name }) => name.replace(/^.*\/files\//, ''));
 
+it('tells a chart of the version of APIService that every cluster has', () => {
+  const [first] = plan('{path: web}');
+  expect(first?.kind === 'chart' && first.source.job.apiVersions).toEqual(['apiregistration.k8s.io/v1']);
+});
+
 describe('files that override a source', () => {
   it('are merged as in Argo CD: null deletes nothing, and an item keeps its old fields', () => {
     const helm =

@@ -147,7 +147,15 @@ describe('programs and secrets', () => {
       'sops.yaml': 'password: ENC[x]\nsops: {}',
       'encoded.yaml.gotmpl': 'size: "{{ len .Values.password }}"',
     });
-    expect(Object.values(values)).toEqual([{ b: 'known' }, {}, {}, { size: '16' }, {}, {}, {}]);
+    expect(Object.values(values)).toEqual([
+      { b: 'known' },
+      {},
+      { password: 'unknowntocountersign' },
+      { size: '16' },
+      {},
+      {},
+      {},
+    ]);
     expect(unchecked.map((text) => text.replaceAll('helmfile.yaml.gotmpl', ''))).toEqual([
       ' (release exec): exec would run "touch" (:4)',
       ' (release ref): a value refers to a secret store (ref+vault://) (:5)',
@@ -178,11 +186,11 @@ describe('programs and secrets', () => {
   it('give a chart the keys of an encrypted file if it requires them, and its plain values', async () => {
     const { values, unchecked } = await read({
       'helmfile.yaml': `releases:\n${release('a', 'secrets: [sops.yaml]')}`,
-      'sops.yaml': 'password: ENC[x]\nuser: plain\nsops: {}',
-      'web/templates/need.yaml': '{{ $_ := required "a password" .Values.password }}',
+      'sops.yaml': 'salt: ENC[x]\nuser: plain\nsops: {}',
+      'web/templates/need.yaml': '{{ $_ := required "a salt" .Values.salt }}',
     });
     expect([Object.values(values), unchecked.length]).toEqual([
-      [{ password: 'unknown-00000000', user: 'plain' }],
+      [{ salt: 'unknown-00000000', user: 'plain' }],
       1,
     ]);
   });

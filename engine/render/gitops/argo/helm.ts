@@ -57,6 +57,8 @@ export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, reposit
         skipTests: helm.at('skipTests').flag(),
         skipSchema: helm.at('skipSchemaValidation').flag(),
         ...repository.cluster,
+        // Argo CD passes the APIs of the cluster. Every cluster has this one, but Helm's own list lacks it.
+        apiVersions: [...(repository.cluster.apiVersions ?? []), 'apiregistration.k8s.io/v1'],
         ...(kubeVersion === undefined ? {} : { kubeVersion }),
         ...(apiVersions.length === 0 ? {} : { apiVersions }),
         values: [
