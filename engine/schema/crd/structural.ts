@@ -39,12 +39,13 @@ export function compileStructural(
   };
 }
 
-/** Explains a fault whose value is a variable that is not replaced yet. */
+/** Explains a fault whose value is or contains a variable that is not replaced yet. */
 const withHint =
   (object: unknown) =>
   (fault: DecodeFault): DecodeFault => {
     const value = parsePointer(fault.pointer).reduce((one, key) => Reflect.get(Object(one), key), object);
-    return fault.is !== 'field' && isVariable(value) ? { ...fault, hint: VARIABLE_HINT } : fault;
+    const hasVariable = isVariable(value) || (typeof value === 'string' && /\$\{\w+\}/.test(value));
+    return fault.is !== 'field' && hasVariable ? { ...fault, hint: VARIABLE_HINT } : fault;
   };
 
 const EMBEDDED = 'x-kubernetes-embedded-resource';

@@ -59,6 +59,13 @@ describe('a variable that is not replaced', () => {
       expect(hints).toEqual([expect.stringContaining('envsubst'), undefined]);
     },
   );
+
+  it('gets the hint inside a longer text', () => {
+    const kinds = definitions('{type: string, enum: [a]}');
+    const documents = read(['{apiVersion: a.example/v1, kind: A, spec: "a.$', '{domain}"}'].join(''));
+    const hints = documents.flatMap((document) => kinds.faultsOf(document)).map(({ hint }) => hint);
+    expect(hints).toEqual([expect.stringContaining('envsubst')]);
+  });
 });
 
 describe('patterns', () => {
