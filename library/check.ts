@@ -22,6 +22,7 @@ import { withReading } from '../project/discover/reading.ts';
 import { withoutRenderedValues } from '../project/discover/rendered_values.ts';
 import { schemaOf } from '../project/discover/schema.ts';
 import type { ReadSources } from '../project/discover/sources.ts';
+import { withUnusedTests } from '../project/discover/test_hooks.ts';
 import { withPlaces } from '../project/discover/trace_findings.ts';
 import { missingFiles, objectsBesideDockerfiles, withTypedFiles } from '../project/discover/typed_files.ts';
 import type { Host, Notifier } from '../project/host.ts';
@@ -105,7 +106,10 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
   const decision = withUnread(withUnstable(evaluated, unstable).decision, read.unread);
   const objects = { sources, documents: all };
   const traced = await withPlaces(withParts(decision, read), objects);
-  const complete = withSpareDefaults(withoutRenderedValues(traced, objects, unchecked), sources);
+  const complete = withUnusedTests(
+    withSpareDefaults(withoutRenderedValues(traced, objects, unchecked), sources),
+    objects,
+  );
   if (found === undefined || environment === undefined) return complete;
   const accepted = acceptedIn({ decision: complete, documents, sources }, environment, {
     found,

@@ -19,6 +19,7 @@ import { type EvaluatedObjects, nameForRecord, withOthers } from '../../project/
 import { withParts } from '../../project/discover/parts.ts';
 import { withoutRenderedValues } from '../../project/discover/rendered_values.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
+import { withUnusedTests } from '../../project/discover/test_hooks.ts';
 import { withPlaces } from '../../project/discover/trace_findings.ts';
 import {
   missingFiles,
@@ -180,7 +181,7 @@ async function evaluateWith(
   const real = how.isSigned
     ? traced
     : withoutRenderedValues(traced, { sources, documents: all }, inputs.unchecked ?? []);
-  const decision = withSpareDefaults(real, sources);
+  const decision = withUnusedTests(withSpareDefaults(real, sources), { sources, documents: all });
   const skipped = skippedOf(inputs, all);
   return { evaluation: { ...evaluation, decision }, prepared, skipped, origin, sources, documents };
 }

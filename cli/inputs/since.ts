@@ -13,6 +13,7 @@ import { isBelow } from '../../engine/render/root.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { withSpareDefaults } from '../../project/discover/defaults.ts';
 import type { ReadSources } from '../../project/discover/sources.ts';
+import { withUnusedTests } from '../../project/discover/test_hooks.ts';
 import { objectsBesideDockerfiles, withTypedFiles } from '../../project/discover/typed_files.ts';
 import { pathFrom } from '../../project/files/relative.ts';
 import type { Installation } from '../../project/installation.ts';
@@ -87,7 +88,10 @@ export async function evaluateSince(
     // Findings are compared by today's paths. `earlierDocuments` has already mapped those of non-Kubernetes files, which have a `fileType`.
     const typed = new Set(documents.flatMap(({ file, fileType }) => (fileType === undefined ? [] : file)));
     const before = {
-      ...{ findings: withSpareDefaults(decision, sources).findings, documents },
+      ...{
+        findings: withUnusedTests(withSpareDefaults(decision, sources), { sources, documents }).findings,
+        documents,
+      },
       sources,
       pathOf: (path: string) => pathFrom('.', typed.has(path) ? path : variantPathOf(path, earlier)),
     };

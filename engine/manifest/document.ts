@@ -32,6 +32,8 @@ export interface Source {
   readonly mayRepeatKeysAt?: (line: number) => boolean;
   /** Set for the bare defaults of a chart that was also rendered with real values. Their faults only warn. */
   readonly isSpare?: true;
+  /** Set for a fetched chart whose controller creates no test hooks. Their faults only warn. */
+  readonly runsNoTests?: true;
   /** The Argo CD Applications that apply this file without rendering it. */
   readonly deliveredBy?: readonly Deliverer[];
   /** The namespace to which a release or an Application applies the objects that name none. */

@@ -363,7 +363,11 @@ function takeRendering(
   const name = unique(work.names, (number) => named(whole, label(number)).source.name);
   const trace = whole.source.trace && tracedThrough(whole.source.trace, work.documents, source.place);
   const stream = { referredAt: source.place, ...whole.source, name, ...(trace && { trace }) };
-  const rendered = { ...whole, source: { ...stream, ...(isPartial && { isPartial }) } };
+  const runsNoTests = plan.runsNoTests === true && isForeign(plan) && work.by.mayLack;
+  const rendered = {
+    ...whole,
+    source: { ...stream, ...(isPartial && { isPartial }), ...(runsNoTests && { runsNoTests }) },
+  };
   work.rendered.push(rendered);
   work.warnings.push(...(plan.warnings ?? []));
   const isFetched = isForeign(plan);

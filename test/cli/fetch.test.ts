@@ -126,6 +126,32 @@ describe('a release whose chart is not fetched', () => {
   });
 });
 
+describe('a test hook of a fetched chart', () => {
+  const hooked = (annotations: string) => ({
+    ...CHART,
+    'templates/pod.yaml': POD.replace('{name: web}', `{name: web, annotations: {${annotations}}}`),
+  });
+  charts.add('web', '3.0.0', hooked('helm.sh/hook: test'));
+  charts.add('web', '3.1.0', hooked('helm.sh/hook: "test,pre-install"'));
+  charts.add('web', '3.2.0', hooked('helm.sh/hook: test, argocd.argoproj.io/hook: Sync'));
+
+  it.each([
+    ['only warns', '3.0.0', '', 'warn: shares processes (only if somebody runs helm test)'],
+    ['fails if Flux runs it', '3.0.0', '  test: {enable: true}\n', 'fail: shares processes'],
+    [
+      'fails after a post-renderer',
+      '3.0.0',
+      '  commonMetadata: {labels: {a: b}}\n  postRenderStrategy: combined\n',
+      'fail: shares processes',
+    ],
+    ['fails if it is also another hook', '3.1.0', '', 'fail: shares processes'],
+    ['fails if it is also a hook of Argo CD', '3.2.0', '', 'fail: shares processes'],
+  ])('%s', async (_name, version, more, finding) => {
+    put('release.yaml', release(version, '{shared: true}') + more);
+    expect((await run('check --fetch')).out.match(/(?:warn|fail): .*(?= \[)/g)).toEqual([finding]);
+  });
+});
+
 describe('a release in a named path', () => {
   beforeEach(() => {
     put('shop/release.yaml', release('1.0.0', '{shared: true}'));

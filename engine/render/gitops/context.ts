@@ -27,6 +27,8 @@ export type Plan = (
   readonly unknown?: Unknown;
   /** Differs between plans whose Flux sources have other files of the same repository. */
   readonly selection?: string;
+  /** True if the controller never creates the objects of `helm test`. */
+  readonly runsNoTests?: boolean;
 };
 
 /** The settings for reading GitOps sources. */

@@ -90,6 +90,8 @@ function planOf(
   return {
     kind: 'chart',
     destination: target ?? namespace,
+    // A post-renderer could make an ordinary object look like a test hook.
+    runsNoTests: after === undefined && spec.at('test').at('enable').value !== true,
     warnings: missingOptionalWarnings(spec.at('valuesFrom'), namespace, context),
     ...chart.plan,
     ...unknownIn(values, chart, context),

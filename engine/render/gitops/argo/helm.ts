@@ -45,6 +45,7 @@ export function chartPlan(helm: SpecNode, settings: ChartSourceSettings, reposit
   const given = fileParametersOf(helm.at('fileParameters'), settings, repository);
   return {
     kind: 'chart',
+    runsNoTests: true,
     source: {
       path: settings.path,
       root: repository.root,
