@@ -39,6 +39,8 @@ interface Build {
 interface Variant {
   readonly dropped: ReadonlySet<Entry>;
   readonly after: KustomizeAfter | undefined;
+  /** Set to build only this base, without the edits of Flux or Argo CD. */
+  readonly base?: string | undefined;
 }
 
 /** Builds a folder. With `mayLack`, a folder that fails is built without the entries that fail, if that is possible. */
@@ -92,7 +94,7 @@ async function renderRest(build: Build, error: EngineError): Promise<RenderedStr
   try {
     const rest = await findRest(
       build.into,
-      async (dropped) => (await send(build, { dropped, after: undefined })).error,
+      async (dropped, base) => (await send(build, { dropped, base, after: undefined })).error,
     );
     if (rest === undefined) return undefined;
     const variant = { dropped: rest.dropped, after: build.folder.after };
@@ -109,19 +111,19 @@ async function renderRest(build: Build, error: EngineError): Promise<RenderedStr
   }
 }
 
-function requestOf({ folder, into }: Build, { dropped, after }: Variant): RenderRequest {
+function requestOf({ folder, into }: Build, { dropped, after, base }: Variant): RenderRequest {
   const rewritten = into.kustomizations.flatMap((one) => {
     const bytes = rewrite(one, dropped);
     return bytes === undefined ? [] : [[one.path, bytes] as const];
   });
-  const { parts, path, absent } = into.sandbox.forKustomize(new Map(rewritten));
+  const { parts, path, absent } = into.sandbox.forKustomize(new Map(rewritten), base);
   const { edit, isUnrestricted } = folder;
   return {
     parts,
     kustomize: {
       path,
       absent,
-      ...(edit && { edit }),
+      ...(edit && base === undefined && { edit }),
       ...(after && { after }),
       ...(isUnrestricted && { unrestricted: true }),
     },

@@ -159,7 +159,10 @@ export class Sandbox {
   }
 
   /** Converts paths to those that Kustomize gets. `rewritten` has the kustomizations that replace the original ones. */
-  forKustomize(rewritten: ReadonlyMap<string, Uint8Array>): {
+  forKustomize(
+    rewritten: ReadonlyMap<string, Uint8Array>,
+    top = this.top,
+  ): {
     readonly parts: readonly RenderFile[];
     readonly path: string;
     readonly absent: readonly string[];
@@ -172,7 +175,7 @@ export class Sandbox {
         path: covered(path),
         bytes: rewritten.get(path) ?? bytes,
       })),
-      path: covered(this.top),
+      path: covered(top),
       absent: [...[...this.absent].map(covered), ...this.#refused],
     };
   }

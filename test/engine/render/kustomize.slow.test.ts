@@ -130,6 +130,20 @@ configMapGenerator: [{name: remote, behavior: merge, literals: [a=b]}]\nreplicas
     expect(textOf(rendered)).toContain('patched: "yes"');
   });
 
+  it('is searched for within its base, so the patches of other bases stay', async () => {
+    const deleting = JSON.stringify(
+      '{$patch: delete, apiVersion: v1, kind: ConfigMap, metadata: {name: own}}',
+    );
+    const rendered = await rest('resources: [own.yaml, ../twin, ../far]', {
+      'twin/kustomization.yaml': `resources: [own.yaml, twin.yaml]\npatches: [{patch: ${deleting}}]`,
+      'twin/own.yaml': objectNamed('own'),
+      'twin/twin.yaml': objectNamed('twin'),
+      'far/kustomization.yaml': `resources: [near.yaml, "${BASE}"]\npatches: [${patchOf('remote')}]`,
+      'far/near.yaml': objectNamed('near'),
+    });
+    expect(summary(rendered)).toEqual([['near', 'own', 'twin'], true, ['RENDER_REMOTE']]);
+  });
+
   it('may be a missing file or a plugin', async () => {
     expect(summary(await rest('resources: [none.yaml, own.yaml]'))).toEqual([
       ['own'],
