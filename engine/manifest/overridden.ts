@@ -8,7 +8,7 @@ import type { TreeNode } from './syntax.ts';
 type Range = readonly [start: number, end: number];
 
 /**
- * Returns the bytes with spaces in place of the overridden entries, so that every offset stays. Undefined if there are none.
+ * Returns the bytes with a comment in place of the overridden entries, so that every offset stays. Undefined if there are none.
  * @param isAllowedAt whether a key may be repeated on a line
  */
 export function withoutOverridden(
@@ -29,7 +29,8 @@ export function withoutOverridden(
       if (!beginsLine(from) || !beginsLine(to) || /\s&\w/.test(entry) || !isAllowedAt(place(from).line))
         continue;
       const blank = entry.replaceAll(/[^\n]+/g, (line) => ' '.repeat(Buffer.byteLength(line)));
-      result.write(blank, start + Buffer.byteLength(text.slice(0, from)));
+      // After a block scalar, spaces alone would become its content.
+      result.write(`#${blank.slice(1)}`, start + Buffer.byteLength(text.slice(0, from)));
     }
   }
   return result.equals(bytes) ? undefined : result;

@@ -91,6 +91,13 @@ describe('a key that a template writes twice', () => {
     expect(await dataOf(twice)).toEqual([{ city: 'Bern', size: '1' }]);
   });
 
+  it('does not change a block of text before it', async () => {
+    const data = '\n  script: |\n    run\n  city: Zürich\n  city: Bern';
+    expect(await dataOf({ 'templates/a.yaml': objectNamed('a', data) })).toEqual([
+      { city: 'Bern', script: 'run\n' },
+    ]);
+  });
+
   it("is refused in the user's chart, and for Flux", async () => {
     const refused = { code: 'INPUT_DUPLICATE_KEY' };
     await expect(dataOf({}, twice)).rejects.toMatchObject(refused);
