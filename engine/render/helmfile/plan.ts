@@ -58,7 +58,7 @@ export async function planRelease(
   for (const { path } of added) onChart(path);
   const forced = textAt(release.entry, 'forceNamespace');
   const gaps = [...release.gaps, ...values.gaps, ...ofPatches, ...notRun(release, context)];
-  const steps = withoutMarkers(values.steps, context.yaml);
+  const steps = withoutMarkers(values.steps, context);
   const reader = openRootedReader(chart.root);
   const at = release.entry.at();
   if (reader.kindOf(chart.path) === 'folder' && reader.kindOf(join(chart.path, 'Chart.yaml')) === undefined) {
@@ -110,7 +110,7 @@ export async function unfetchedValuesOf(
   const [values] = await Promise.allSettled([valuesOf(release, context)]);
   if (values.status === 'rejected') return [];
   const { entry } = release;
-  const steps = withoutMarkers(values.value.steps, context.yaml);
+  const steps = withoutMarkers(values.value.steps, context);
   const name = textAt(entry, 'name') ?? 'release';
   return valuesToSearch({ name, namespace: namespaceOf(release), steps, at: entry.at() }, context.yaml);
 }

@@ -175,15 +175,21 @@ export function documentsOf(
 /** The key of a credential. Without a value, the chart would use its default password, which is never deployed. */
 const CREDENTIAL_KEY = /(?:password|token|api_?key|^pat)$/i;
 
-/** The steps without their unknown values, since a marker in an object would cause false findings. A credential gets a stand-in. */
-export function withoutMarkers(steps: readonly ValueStep[], yaml: YamlReader): readonly ValueStep[] {
+/**
+ * The steps without their unknown values, since a marker in an object would cause false findings. A credential gets a stand-in, unless
+ * the objects are printed or signed.
+ */
+export function withoutMarkers(
+  steps: readonly ValueStep[],
+  { yaml, mayLack }: HelmfileContext,
+): readonly ValueStep[] {
   const isKnown = (value: JsonValue): boolean => typeof value !== 'string' || markersIn(value).length === 0;
   const known = (value: JsonValue): JsonValue => {
     if (Array.isArray(value)) return value.filter(isKnown).map(known);
     if (!isObject(value)) return value;
     return Object.fromEntries(
       Object.entries(value).flatMap(([key, one]) =>
-        isKnown(one) ? [[key, known(one)]] : CREDENTIAL_KEY.test(key) ? [[key, STAND_IN]] : [],
+        isKnown(one) ? [[key, known(one)]] : mayLack && CREDENTIAL_KEY.test(key) ? [[key, STAND_IN]] : [],
       ),
     );
   };

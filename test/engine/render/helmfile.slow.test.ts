@@ -334,6 +334,11 @@ it('adds the dependencies of a release, and forces its namespace', async () => {
   ]);
 });
 
+it('gives no stand-in to objects that are printed or signed', async () => {
+  const files = { 'helmfile.yaml': `releases:\n${release('a', 'values: [{password: "ref+vault://x"}]')}` };
+  expect(Object.values((await read(files, { mayLack: false })).values)).toEqual([{}]);
+});
+
 it('tells a chart the APIs that replace a beta version, and skips a schema that is remote', async () => {
   const { values, warnings } = await read({
     'helmfile.yaml': `releases:\n${release('a')}`,
