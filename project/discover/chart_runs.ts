@@ -67,7 +67,10 @@ export function chartRunsOf(chart: string, options: ChartRunOptions): readonly C
   // A signed record must list exactly the objects that get applied, so it takes no file that was only guessed to belong to the chart.
   const found = options.mayLack ? options.found : variantsOf(chart);
   const own = found.filter(({ name }) => isNamedLike(name, chosen?.name));
-  if (own.some(({ isDoubtful }) => !isDoubtful)) return own.map(runOf);
+  const sure = own.filter(({ isDoubtful }) => !isDoubtful);
+  if (sure.some(({ isLoose }) => !isLoose)) return own.map(runOf);
+  // A file in `config/` may give no objects, and the defaults then count.
+  if (sure.length > 0) return [{ ...runOf(), isSpare: true }, ...own.map(runOf)];
   if (!options.mayLack) return [runOf()];
   // The values of other environments do not show that this one has any.
   const real = found.filter(({ name }) => isNamedLike(name, chosen?.name) || !isOfAnother(name, chosen));

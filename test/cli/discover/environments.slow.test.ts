@@ -48,6 +48,16 @@ describe('the values files of a chart', () => {
     ]);
   });
 
+  it('in config/ do not hide the defaults from their environment if they give no objects', async () => {
+    write({
+      ...chart('debug'),
+      'config/prod.yaml': 'mode: null\n',
+      'countersign.yaml':
+        '{apiVersion: countersign.dev/v1alpha1, kind: Project, environments: [{name: prod, tier: production}], policies: [{path: main.rego}]}',
+    });
+    expect(await findings()).toEqual([1, 'prod warn web/templates/a.yaml', 'prod fail web']);
+  });
+
   it('are rendered with the API that replaces a beta version', async () => {
     const version = '{{ ternary "v1" "v1beta1" (.Capabilities.APIVersions.Has "batch/v1/CronJob") }}';
     const job = `apiVersion: batch/${version}\nkind: CronJob\nmetadata: {name: web}\n`;
