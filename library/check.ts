@@ -57,8 +57,7 @@ export async function runCheck(options: CheckOptions): Promise<Decision> {
   // `withReading` opens and closes the renderer of charts and overlays. With `mayLack`, a part that cannot be read does not stop the rest.
   return withReading(
     {
-      ...manifestReadOptions(options, context),
-      mayLack: true,
+      ...manifestReadOptions(options, { ...context, mayLack: true }),
       cache: renderingCache(context.host, findInstallation()),
     },
     async ({ looking, reading }) =>

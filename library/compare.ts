@@ -54,8 +54,9 @@ function read(manifests: readonly Manifest[], options: CompareOptions): Promise<
     host: libraryHost({}),
     found: undefined,
     environment: undefined,
+    mayLack: false,
   });
-  return withReading({ ...settings, mayLack: false }, async ({ looking, reading }) => {
+  return withReading(settings, async ({ looking, reading }) => {
     const { documents, unread } = objectsIn(
       await readAll(manifestSources(manifests), looking, reading),
       reading.reader,

@@ -14,8 +14,8 @@ import { UsageError } from '../project/usage.ts';
 import type { Manifest } from './options.ts';
 
 /**
- * The settings for finding and rendering manifests. `found` is the Project, if any. The caller adds `mayLack`, which says whether a part
- * that cannot be read or rendered is tolerated.
+ * The settings for finding and rendering manifests. `found` is the Project, if any. `mayLack` says whether a part that cannot be read
+ * or rendered is tolerated.
  */
 export function manifestReadOptions(
   { namespace }: { readonly namespace?: string },
@@ -23,16 +23,18 @@ export function manifestReadOptions(
     host,
     found,
     environment,
+    mayLack,
   }: {
     readonly host: Host;
     readonly found: LoadedProject | undefined;
     readonly environment: RenderedFor | undefined;
+    readonly mayLack: boolean;
   },
-): Omit<ReadManifestsOptions, 'mayLack'> {
+): ReadManifestsOptions {
   const { toolchain } = findInstallation();
   const excluders = [excluderOf(found?.project.exclude ?? [], found?.directory ?? '.'), isCacheOf(host)];
   return {
-    ...{ toolchain, environment, namespace },
+    ...{ toolchain, environment, namespace, mayLack },
     reader: openYamlReader(toolchain),
     now: host.now(),
     environ: host.env,
@@ -42,7 +44,7 @@ export function manifestReadOptions(
       host,
       plainHttp: false,
       privateHosts: [],
-      isSigned: true,
+      isSigned: !mayLack,
     }).find,
     isExcluded: (path) => excluders.some((isExcluded) => isExcluded(path)),
     stdin: () => Promise.reject(new UsageError('"-" is not a path', 'pass the text as {name, content}')),

@@ -78,8 +78,13 @@ async function manifestChecks(
   if (options.manifests === undefined) return [];
   const given = manifestSources(options.manifests);
   const environment = environmentOfRecord(decided, found?.project.environments);
-  const settings = manifestReadOptions(options, { host: libraryHost({}), found, environment });
-  return withReading({ ...settings, mayLack: false }, async (tools) => [
+  const settings = manifestReadOptions(options, {
+    host: libraryHost({}),
+    found,
+    environment,
+    mayLack: false,
+  });
+  return withReading(settings, async (tools) => [
     await checkManifests(
       given,
       appliedSubjects(decided, verified.subjects, () => listingOf(options)),
