@@ -209,10 +209,13 @@ function failureOf(cause: unknown, url: URL, proxy: URL | undefined): AttestErro
     `${JSON.stringify(url.host)} cannot be reached${route}: ${why}`,
     {
       cause,
-      hint: hintFor(proxy, status),
+      hint: code === 'EPROTO' && isLoopback(url) ? NO_TLS : hintFor(proxy, status),
     },
   );
 }
+
+const NO_TLS =
+  'this port does not speak TLS: add --plain-http for a registry, or write http:// in the address';
 
 function hintFor(proxy: URL | undefined, status: unknown): string {
   if (proxy === undefined) return 'check the name and the network; set NODE_EXTRA_CA_CERTS for a private CA';

@@ -189,7 +189,7 @@ async function renderFrom(
     if (result.status === 'fulfilled') read.push(withUnfollowed(result.value, { reader, from: stream }));
     else errors.push(refusalOf(result.reason));
   const [first] = errors;
-  if (first !== undefined && (!mayLack || read.length === 0)) throw first;
+  if (first !== undefined && (!mayLack || (read.length === 0 && errors.length === 1))) throw first;
   if (first !== undefined) read.push(await withErrors(plain([]), stream.name, errors));
   const warnings = [
     ...plans.flatMap((plan) => plan.warnings ?? []),

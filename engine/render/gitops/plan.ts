@@ -27,7 +27,7 @@ const ARGO = 'argoproj.io/';
  * Plans the Flux Kustomizations, HelmReleases and Argo CD Applications of a file, in their order. They can refer to ConfigMaps and Secrets
  * in the same file. `object` is the kind and name of the source that a plan is for.
  * @param documents the objects of the file. Those of {@link withApplications} include what its ApplicationSets generate
- * @param onRefusal gets the errors of single sources, unless no source has a plan. Absent: they are thrown
+ * @param onRefusal gets the errors of single sources. Absent: they are thrown
  * @throws {EngineError} RENDER_SOURCE | RENDER_REMOTE, with the place; INPUT_*
  */
 export function planGitOps(
@@ -43,9 +43,9 @@ export function planGitOps(
       object: `${document.id?.kind} ${document.id?.name}`,
     })),
   );
-  if (onRefusal === undefined || outcomes.results.length === 0) allOf(outcomes);
+  if (onRefusal === undefined) allOf(outcomes);
   else outcomes.refusals.forEach(onRefusal);
-  if (outcomes.results.length > 0) return outcomes.results;
+  if (outcomes.results.length + outcomes.refusals.length > 0) return outcomes.results;
   throw new EngineError(
     'RENDER_SOURCE',
     `${JSON.stringify(source.name)} contains no Flux Kustomization, HelmRelease or Argo CD Application`,
