@@ -11,12 +11,17 @@ export function withUnusedTests(
   decision: Decision,
   { sources, documents }: { readonly sources: readonly Source[]; readonly documents: readonly Document[] },
 ): Decision {
-  const streams = new Set(sources.flatMap(({ name, runsNoTests }) => (runsNoTests ? name : [])));
+  const streams = new Map(sources.flatMap((one) => (one.runsNoTests ? [[one.name, one] as const] : [])));
   if (streams.size === 0) return decision;
+  // Helm sees no hooks among the items of a List or in `crds/`, and creates those objects.
+  const isSkipped = ({ file, line, pointer }: Document): boolean => {
+    const origin = streams.get(file)?.origins?.findLast((one) => one.line <= line);
+    return origin !== undefined && !origin.file.includes('/crds/') && pointer === '';
+  };
   const isUnused = (document: Document): boolean =>
     isTestHook(document) &&
     textAt(document.value, 'metadata', 'annotations', 'argocd.argoproj.io/hook') === undefined &&
-    [document, ...(document.repeats ?? [])].every(({ file }) => streams.has(file));
+    [document, ...(document.repeats ?? [])].every(isSkipped);
   const named = Map.groupBy(documents, ({ file, id }) => JSON.stringify([file, id?.kind, id?.name]));
   const findings = decision.findings.map((one): Finding => {
     const own = named.get(JSON.stringify([one.location?.file, one.object.kind, one.object.name]));

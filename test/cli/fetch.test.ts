@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { generateKeyPair } from '../../attest/sign/index.ts';
 import { FORMAT_NAMES } from '../../cli/output/formats.ts';
+import { check } from '../../library/index.ts';
 import { startRegistry } from '../attest/oci/registry.ts';
 import { pushChart, startCharts } from '../remote/servers.ts';
 import { countersign } from './world.ts';
@@ -80,6 +81,14 @@ describe('a release whose chart is not fetched', () => {
     expect([charts.seen.length, existsSync('countersign.lock')]).toEqual([asked, false]);
   });
 
+  it("is not checked by the library's check, although it is pinned", async () => {
+    await run('fetch');
+    const { parts } = await check({ manifests: ['.'], project: 'countersign.yaml' });
+    expect(parts?.unchecked.map(({ reason }) => reason)).toEqual([
+      `"${charts.url}/web 1.0.0" is remote, and not fetched`,
+    ]);
+  });
+
   it('is named in every format', async () => {
     await run(`check ${FORMAT_NAMES.map((name) => `--format ${name}=${cache}/${name}`).join(' ')}`);
     const text = (name: string): string => readFileSync(join(cache, name), 'utf8');
@@ -134,6 +143,10 @@ describe('a test hook of a fetched chart', () => {
   charts.add('web', '3.0.0', hooked('helm.sh/hook: test'));
   charts.add('web', '3.1.0', hooked('helm.sh/hook: "test,pre-install"'));
   charts.add('web', '3.2.0', hooked('helm.sh/hook: test, argocd.argoproj.io/hook: Sync'));
+  const pod =
+    '{apiVersion: v1, kind: Pod, metadata: {name: web, annotations: {helm.sh/hook: test}}, spec: {hostPID: true, containers: [{name: web, image: web}]}}';
+  charts.add('web', '3.3.0', { 'templates/pod.yaml': `{apiVersion: v1, kind: List, items: [${pod}]}` });
+  charts.add('web', '3.4.0', { 'crds/pod.yaml': pod });
 
   it.each([
     ['only warns', '3.0.0', '', 'warn: shares processes (only if somebody runs helm test)'],
@@ -146,6 +159,8 @@ describe('a test hook of a fetched chart', () => {
     ],
     ['fails if it is also another hook', '3.1.0', '', 'fail: shares processes'],
     ['fails if it is also a hook of Argo CD', '3.2.0', '', 'fail: shares processes'],
+    ['fails in a List, whose items Helm creates', '3.3.0', '', 'fail: shares processes'],
+    ['fails in crds/, whose objects Helm creates', '3.4.0', '', 'fail: shares processes'],
   ])('%s', async (_name, version, more, finding) => {
     put('release.yaml', release(version, '{shared: true}') + more);
     expect((await run('check --fetch')).out.match(/(?:warn|fail): .*(?= \[)/g)).toEqual([finding]);
@@ -190,6 +205,9 @@ describe('a release in a named path', () => {
     put('release.yaml', release('1.0.0', '{shared: true}') + gone);
     const { exit, out } = await run('check --from release.yaml --fetch');
     expect([exit, out.includes('[RENDER_FETCH]'), out.includes('shares processes')]).toEqual([3, true, true]);
+    put('release.yaml', release('9.9.8') + gone);
+    const { err } = await run('check --from release.yaml --fetch');
+    expect(err.match(/9\.9\.\d(?=": .*\[RENDER_FETCH\])/g)).toEqual(['9.9.8', '9.9.9']);
   });
 });
 
@@ -250,6 +268,10 @@ describe('a remote chart on the command line', () => {
     expect([checked.exit, checked.out.includes(cache)]).toEqual([1, false]);
     expect(rendered.out).toBe(`---\n# Source: web/templates/pod.yaml\n${POD.replace(/{{.*}}/, 'false')}`);
     expect(existsSync('countersign.lock')).toBe(false);
+  });
+
+  it('names --plain-http for a registry on this machine without TLS', async () => {
+    expect((await run(`check oci://${registry.host}/charts/web:1.0.0`)).err).toContain('add --plain-http');
   });
 
   it.each([
