@@ -34,7 +34,7 @@ import {
   refusalAt,
   uncheckedOf,
 } from './outcome.ts';
-import { type Direct, delivered, named, type RenderingContext, refusalOf } from './rendering.ts';
+import { type Direct, delivered, named, type RenderingContext, refusalOf, renamed } from './rendering.ts';
 import { appliedBy, outermost, type Place, pathsOf } from './roots.ts';
 import { betterApis } from './served.ts';
 import { tracedThrough } from './trace_through.ts';
@@ -365,7 +365,7 @@ function takeRendering(
   const stream = { referredAt: source.place, ...whole.source, name, ...(trace && { trace }) };
   const runsNoTests = plan.runsNoTests === true && isForeign(plan) && work.by.mayLack;
   const rendered = {
-    ...whole,
+    ...renamed(whole, name),
     source: { ...stream, ...(isPartial && { isPartial }), ...(runsNoTests && { runsNoTests }) },
   };
   work.rendered.push(rendered);

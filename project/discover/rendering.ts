@@ -48,9 +48,14 @@ export interface Direct {
 
 /** Adds a label to the name of a rendering. Findings refer to renderings by name, so two of the same chart need different names. */
 export const named = (rendered: RenderedStream, label: string): RenderedStream =>
-  label === ''
-    ? rendered
-    : { ...rendered, source: { ...rendered.source, name: `${rendered.source.name} (${label})` } };
+  label === '' ? rendered : renamed(rendered, `${rendered.source.name} (${label})`);
+
+export function renamed(rendered: RenderedStream, name: string): RenderedStream {
+  const unstable = rendered.unstable.map((one) =>
+    one.location?.file === rendered.source.name ? { ...one, location: { ...one.location, file: name } } : one,
+  );
+  return { ...rendered, source: { ...rendered.source, name }, unstable };
+}
 
 /** Notes the GitOps sources that apply a rendering. Its values come from those sources, so it lists no values files. */
 export const delivered = (rendered: RenderedStream, deliveredBy: readonly Deliverer[]): RenderedStream => {

@@ -1,21 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the chart of a release: a folder of the repository, or the fetched copy of a chart in a Helm repository, a registry or Git.
 import { dirname, join } from 'node:path';
-import { addressOf, type Remote } from '../remote.ts';
-import type { AddedChart, ChartSource } from '../source.ts';
+import type { AddedChart } from '../source.ts';
+import { type Address, addressIn, type ChartPlace, fetchedAt, refuseUnknown } from './address.ts';
 import { filesOf, type HelmfileContext, isAddress, kindAt, pathOf, readPassage } from './context.ts';
 import { type Entry, field, flagAt, listAt, readEntry, refusal, textAt, withText } from './entry.ts';
-import { GapError, gapsIn } from './gaps.ts';
+import { GapError } from './gaps.ts';
 import { placesIn } from './lines.ts';
 import type { Release } from './releases.ts';
-
-export type ChartPlace = Pick<ChartSource, 'path' | 'root' | 'foreign'>;
-
-/** A remote, with a path inside it. */
-interface Address {
-  readonly remote: Remote;
-  readonly below?: string;
-}
 
 /**
  * @throws {EngineError} RENDER_SOURCE | INPUT_UNREADABLE, and the errors of `find`
@@ -44,27 +36,6 @@ export const addedTo = (
       return { ...chartOf({ ...release, entry }, file, context), ...(alias && { alias }) };
     }),
   );
-
-/** The local copy of an address. */
-export function fetchedAt(
-  { remote, below = '' }: Address,
-  entry: Entry,
-  context: HelmfileContext,
-): ChartPlace {
-  refuseUnknown(addressOf(remote) + below, entry, context);
-  if (below.split('/').includes('..')) throw refusal('the path leaves its repository', entry.at());
-  const { path, root, name } = context.find(remote, entry.at());
-  return {
-    path: join(path, below),
-    root,
-    foreign: { name: below ? `${name}/${below}` : name, at: entry.at() },
-  };
-}
-
-function refuseUnknown(text: string, entry: Entry, { markers }: HelmfileContext): void {
-  const [gap] = gapsIn(text, entry.at, markers);
-  if (gap !== undefined) throw new GapError(gap);
-}
 
 function remoteOf(chart: Entry, { entry, state }: Release, file: string, context: HelmfileContext): Address {
   const { text = '' } = chart;
@@ -126,16 +97,4 @@ function inRegistry(address: string, version: string): Address {
   return pinned === undefined
     ? { remote: { kind: 'chart', repository, name, version: tag ?? version } }
     : { remote: { kind: 'artifact', url: `${repository}/${name}`, digest: pinned } };
-}
-
-/** Reads `https://…`, or `git::URL@path?ref=v1`, where `git+` and `//path` are other spellings. @throws {GapError} for other schemes */
-export function addressIn(entry: Entry): Address {
-  const { text = '' } = entry;
-  if (/^https?:\/\//.test(text)) return { remote: { kind: 'file', url: text } };
-  const git = /^git(?:::|\+)([a-z]+:\/\/[^/]*\/[^?]*?)(?:(?:@|\/\/)\/?([^?]*))?(?:\?(.*))?$/.exec(text);
-  if (git === null)
-    throw new GapError({ reason: 'only addresses of Git, HTTP and OCI are fetched', location: entry.at() });
-  const [, url = '', below = '', query] = git;
-  const ref = new URLSearchParams(query).get('ref');
-  return { remote: { kind: 'git', url, ...(ref ? { ref } : {}) }, below };
 }

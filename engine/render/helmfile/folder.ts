@@ -6,7 +6,7 @@ import type { YamlReader } from '../../toolchain/yaml.ts';
 import { openRootedReader } from '../folder.ts';
 import type { KustomizeEdit, ValueStep } from '../program.ts';
 import { KUSTOMIZATIONS } from '../recognise.ts';
-import type { ChartPlace } from './chart.ts';
+import type { ChartPlace } from './address.ts';
 import { documentsOf } from './values.ts';
 
 interface FolderRelease {

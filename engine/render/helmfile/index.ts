@@ -7,7 +7,7 @@
 //   render one.
 // - `templates` runs the Go templates. `entry` reads YAML with places, and `lines` finds those places in a template.
 // - `gaps` tracks the values that only the deploying job knows, and `hooks` the programs that it runs first.
-// - `remote` reads fetched bases and values.
+// - `address` finds the fetched copy of a chart or file, and `remote` reads fetched bases and values.
 
 export { type HelmfileContext, placed } from './context.ts';
 export { textAt } from './entry.ts';

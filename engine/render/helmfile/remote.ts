@@ -2,7 +2,7 @@
 // Reads the remote bases and values of a helmfile. Fetched content must not reach the repository, so it has no templates and names no files.
 import { openRootedReader } from '../folder.ts';
 import { decodeValuesFile } from '../text.ts';
-import { addressIn, fetchedAt } from './chart.ts';
+import { addressIn, fetchedAt } from './address.ts';
 import type { HelmfileContext } from './context.ts';
 import { type Entry, field, listAt, merge, readEntry, refusal, scalarsOf } from './entry.ts';
 import { GapError, PIPE } from './gaps.ts';

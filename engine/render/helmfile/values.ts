@@ -7,7 +7,7 @@ import { openRootedReader } from '../folder.ts';
 import { STAND_IN } from '../gitops/unknown.ts';
 import type { ValueStep } from '../program.ts';
 import { decodeValuesFile } from '../text.ts';
-import { addressIn, fetchedAt } from './chart.ts';
+import { addressIn, fetchedAt } from './address.ts';
 import {
   filesOf,
   type HelmfileContext,

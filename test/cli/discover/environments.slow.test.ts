@@ -37,6 +37,15 @@ async function findings(...flags: readonly string[]): Promise<readonly unknown[]
 }
 
 describe('the values files of a chart', () => {
+  it('have their own finding about a random value', async () => {
+    write({
+      ...chart('live'),
+      'web/templates/a.yaml': configMap('a{{ randAlpha 9 }}'),
+      'web/values-north.yaml': 'mode: live\n',
+    });
+    expect(await findings('--policy', 'main.rego')).toEqual([0, '- warn web (values-north.yaml)']);
+  });
+
   it('in config/ may lack a value, and the defaults count if all of them do', async () => {
     write({ ...chart('null'), 'config/south.yaml': 'mode: null\n' });
     expect((await findings('--policy', 'main.rego'))[0]).toBe(3);
