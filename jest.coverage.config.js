@@ -28,6 +28,7 @@ export default {
     '<rootDir>/test/attest/verify/rotation.test.ts',
     '<rootDir>/test/engine/replay/replay.test.ts',
     '<rootDir>/test/cli/verify.test.ts',
+    '<rootDir>/test/policies/false_findings.test.ts',
     ...['engine/record', 'engine/evaluate', 'attest/trust', 'attest/bundle', 'webhook'].map(
       (folder) => `<rootDir>/test/${folder}/**/*.test.ts`,
     ),

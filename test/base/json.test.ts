@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { parseJson } from '../../base/json/parse.ts';
 import { parseFile, parseStrict } from '../../base/json/strict.ts';
 
 const parse = (text: string) => parseStrict(Buffer.from(text));
@@ -10,7 +11,7 @@ describe('the strict JSON parser', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.constantFrom(undefined, 1, '\t'), (value, indent) => {
         const text = JSON.stringify(value, null, indent);
-        expect(parse(text)).toEqual({ value: JSON.parse(text) });
+        expect(parse(text)).toEqual({ value: parseJson(text) });
       }),
     );
   });

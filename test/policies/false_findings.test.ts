@@ -189,6 +189,7 @@ describe('a value of a Secret', () => {
     ['url', 'git@git.example:shop/web.git'],
     ['DB_HOST', 'db.shop:5432'],
     ['username', 'shop'],
+    ['database', 'warehouseorders'],
     ['AUTHENTIK_LOG_LEVEL', 'debug'],
     ['KEYCLOAK_REALM', 'shop'],
     ['MQTT_QOS', '0'],
@@ -234,6 +235,7 @@ describe('a value of a Secret', () => {
     ['SMTP_AUTHMECHANISM', 'kettle'],
     ['CHAT', '/hooks/9f2c41d7b83e05a6c1f4'],
     ['SEARCH_INDEX', '9f2c41d7b83e05a6c1f4'],
+    ['SEARCH_INDEX', 'qWeRtZuIoPaSdFgH'],
     ['RESTIC_REPOSITORY', 's3:https://shop:kettle@s3.example/shop'],
     ['sops_kms__list_0__map_enc', 'kettle'],
     ['user', 'shop:kettle'],
@@ -280,6 +282,10 @@ describe('a value of a Secret', () => {
     ['kettle', 'kettle', false],
   ])('that renders as %j and as %j is generated: %s', (first, second, is) => {
     expect(generatedValues(secret('a', first), secret('a', second))).toEqual(is ? ['/data/a'] : []);
+  });
+
+  it('that only one of two renderings has is not generated', () => {
+    expect(generatedValues(secret('a', 'kettle'), secret('b', 'a8Xk2'))).toEqual([]);
   });
 });
 

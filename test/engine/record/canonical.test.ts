@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { parseJson } from '../../../base/json/parse.ts';
 import { EngineError } from '../../../engine/error.ts';
 import { canonicalBytes, canonicalText } from '../../../engine/record/canonical.ts';
 import { expectThrown } from '../../expect.ts';
@@ -51,8 +52,8 @@ describe('canonical JSON', () => {
     fc.assert(
       fc.property(fc.json(), (json) => {
         const once = bytes(json);
-        expect(JSON.parse(once)).toEqual(
-          JSON.parse(json, (_, value: unknown) => (Object.is(value, -0) ? 0 : value)),
+        expect(parseJson(once)).toEqual(
+          parseJson(json, (_, value: unknown) => (Object.is(value, -0) ? 0 : value)),
         );
         expect(bytes(once)).toBe(once);
       }),

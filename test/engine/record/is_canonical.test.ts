@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { parseJson } from '../../../base/json/parse.ts';
 import { canonicalBytes, canonicalText, exactText } from '../../../engine/record/canonical.ts';
 import { isCanonical } from '../../../engine/record/is_canonical.ts';
 import { runs, tries } from '../../cases.ts';
@@ -32,7 +33,7 @@ describe('canonical JSON', () => {
     fc.assert(
       fc.property(json, fc.constantFrom(undefined, 1, '\t'), (value, space) => {
         const text = JSON.stringify(value, null, space);
-        expect(canonical(text)).toBe(canonicalText(JSON.parse(text)));
+        expect(canonical(text)).toBe(canonicalText(parseJson(text)));
       }),
       tries(500, 2_000),
     );
@@ -42,10 +43,10 @@ describe('canonical JSON', () => {
     let taken = 0;
     fc.assert(
       fc.property(json, (value) => {
-        for (const text of [JSON.stringify(value), canonicalText(JSON.parse(JSON.stringify(value)))]) {
+        for (const text of [JSON.stringify(value), canonicalText(parseJson(JSON.stringify(value)))]) {
           if (!ready(text)) continue;
           taken++;
-          expect(text).toBe(canonicalText(JSON.parse(text)));
+          expect(text).toBe(canonicalText(parseJson(text)));
         }
       }),
       { numRuns: runs(500, 2_000), seed: 1 },
@@ -56,7 +57,7 @@ describe('canonical JSON', () => {
   it('is the same from the fast writer and from the exact writer', () => {
     fc.assert(
       fc.property(json, (value) => {
-        expect(canonicalText(JSON.parse(JSON.stringify(value)))).toBe(exactText(value));
+        expect(canonicalText(parseJson(JSON.stringify(value)))).toBe(exactText(value));
       }),
       { numRuns: runs(750, 3_000), seed: 2 },
     );
@@ -79,7 +80,7 @@ describe('canonical JSON', () => {
     ['half a surrogate', '{"b":"\\ud800","a":0}', '{"a":0,"b":"\\ud800"}'],
   ])('is right for %s', (_, text, wanted) => {
     expect(canonical(text)).toBe(wanted);
-    expect(Buffer.from(canonicalBytes(Buffer.from(text), JSON.parse(text))).toString()).toBe(wanted);
+    expect(Buffer.from(canonicalBytes(Buffer.from(text), parseJson(text))).toString()).toBe(wanted);
   });
 
   it.each([

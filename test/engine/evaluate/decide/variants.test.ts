@@ -180,3 +180,17 @@ describe('an accepted entry', () => {
     ]);
   });
 });
+
+describe('a finding in fetched content', () => {
+  it('is old in a new version of the same chart, but not in another chart', () => {
+    const then = stateOf(['oci://registry.example/web:1.0.0']);
+    const failingIn = (name: string) => {
+      const now = stateOf([`oci://registry.example/${name}`]);
+      return failing(inheritFromEarlierState(now.decision, now, then).findings);
+    };
+    expect([failingIn('web:1.1.0'), failingIn('db:1.0.0')]).toEqual([
+      [],
+      ['oci://registry.example/db:1.0.0'],
+    ]);
+  });
+});

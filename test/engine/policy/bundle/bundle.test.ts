@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { parseJson } from '../../../../base/json/parse.ts';
 import { EngineError } from '../../../../engine/error.ts';
 import { joinBundles } from '../../../../engine/policy/bundle/index.ts';
 import { hashedText, parseExact, plainValue } from '../../../../engine/policy/bundle/json.ts';
@@ -217,9 +218,9 @@ describe('for any input', () => {
   it('exact JSON reads what JSON.parse reads and writes it back unchanged', () => {
     fc.assert(
       fc.property(fc.json(), fc.nat(3), (text, indent) => {
-        const pretty = JSON.stringify(JSON.parse(text), null, indent);
-        expect(JSON.stringify(plainValue(parseExact(pretty)))).toBe(JSON.stringify(JSON.parse(text)));
-        expect(JSON.parse(hashedText(parseExact(text)))).toEqual(JSON.parse(text));
+        const pretty = JSON.stringify(parseJson(text), null, indent);
+        expect(JSON.stringify(plainValue(parseExact(pretty)))).toBe(JSON.stringify(parseJson(text)));
+        expect(parseJson(hashedText(parseExact(text)))).toEqual(parseJson(text));
       }),
     );
   });
