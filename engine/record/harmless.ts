@@ -29,7 +29,7 @@ const REFERENCE = new RegExp(
   `^(?:${anyOf(
     /op:\/\/[^\n@]+|(?:>>)?vault:[\w./-]+#\S+|vault:[\w.-]+\/[\w./-]+|(?:bws?|bitwarden):[\w/-]+|arn:aws[\w-]*:(?:secretsmanager|ssm|kms):\S+/,
     /(?:gcp:secretmanager:)?projects\/[\w-]+\/secrets\/[\w/-]+|@Microsoft\.KeyVault\(.+\)|ENC\[[\w-]+,.+\]|\{cipher\}.+/,
-    /<[a-z][a-z _-]*(?: [a-z]+\d[a-z]* [a-z ]+)?>|__[a-z_]+__|(?:replace|fill)[ _-]?(?:me|this|in)|placeholder|redacted|missing/,
+    /<[a-z][a-z _-]*(?: [a-z]+\d[a-z]* [a-z ]+)?>|__[a-z_]+__|(?:replace|fill)[ _-]?(?:me|this|in)|placeholder|redacted|missing|dummy[_-][a-z_-]+/,
   )})$`,
   'i',
 );

@@ -202,6 +202,7 @@ describe('a value of a Secret', () => {
     ['SMTP_AUTHMECHANISM', 'plain'],
     ['RESTIC_REPOSITORY', 's3:unknowntocountersign/shop'],
     ['api-key', 'MISSING'],
+    ['api-key', 'dummy-api_key'],
     ['app.yaml', 'contact: mailto:team@shop.example'],
     ['identity.key', '<place-holder for libp2p private key>'],
     ['VAPID_PUBLIC_KEY', 'B9f2c41d7b83e05a6c1f4'],
@@ -219,6 +220,7 @@ describe('a value of a Secret', () => {
   it.each([
     ['password', 'kettle'],
     ['password', 'changeme'],
+    ['password', 'dummy-9f2c41'],
     ['password', '$ecret'],
     ['password', 'kettle$(SUFFIX)'],
     ['password', ['$', '{PASSWORD:=kettle}'].join('')],
