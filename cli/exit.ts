@@ -241,7 +241,7 @@ function engineLines(error: EngineError): string {
     (problem) => `${locationPrefix(problem)}${problem.message} [${problem.code ?? error.code}]`,
   );
   const hint = error.hint === undefined ? [] : [`hint: ${error.hint}`];
-  return [...head, ...problems, ...hint].map((line) => `${oneLine(line)}\n`).join('');
+  return [...new Set([...head, ...problems, ...hint])].map((line) => `${oneLine(line)}\n`).join('');
 }
 
 const locationPrefix = ({ location }: Pick<Problem, 'location'>): string =>

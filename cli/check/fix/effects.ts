@@ -43,7 +43,14 @@ export function stateOf({ documents, sources, evaluation: { decision } }: Evalua
   for (const document of documents) {
     const { id, repeats = [] } = document;
     if (id === undefined) continue;
-    const own = [document, ...repeats].flatMap(({ file }) => findings.get(keyOf(file, id)) ?? []);
+    // A finding about a random field comes from rendering, when the object may not have its namespace yet.
+    const { namespace: _later, ...bare } = id;
+    const own = [document, ...repeats].flatMap(({ file }) => [
+      ...new Set([
+        ...(findings.get(keyOf(file, id)) ?? []),
+        ...(findings.get(keyOf(file, bare)) ?? []).filter(({ rule }) => rule === UNSTABLE),
+      ]),
+    ]);
     const hasValues = isGitOpsSource(document) || holders.has(`${id.kind} ${id.name}`);
     for (const written of [document, ...repeats]) {
       const { file } = written;

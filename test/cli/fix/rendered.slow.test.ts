@@ -249,6 +249,16 @@ describe('check --fix in a chart', () => {
     'web/values.yaml': CHART['values.yaml'],
   };
 
+  it('sets a value although an annotation is random', async () => {
+    const random = POD.replace(
+      /^metadata:[^]*?^spec:/m,
+      'metadata: {name: web, annotations: {roll: "{{ randAlpha 9 }}"}}\nspec:',
+    );
+    put({ ...LOCAL, 'web/templates/pod.yaml': random, 'web/values-live.yaml': 'shared: false\n' });
+    const { exit, changed } = await run(`${CHECK} --fix`);
+    expect([random.includes('roll'), exit, Object.keys(changed).length]).toEqual([true, 0, 1]);
+  });
+
   it("sets the value in the chart's own values, and keeps the fixes that work beside one that does not", async () => {
     const picky = POD.replace('.Release.Name', '"picky"')
       .replace('.Values.web.', '.Values.')
