@@ -251,7 +251,7 @@ describe('check --fix in a chart', () => {
 
   it('sets a value although an annotation is random', async () => {
     const random = POD.replace(
-      /^metadata:[^]*?^spec:/m,
+      /^metadata:.*?^spec:/ms,
       'metadata: {name: web, annotations: {roll: "{{ randAlpha 9 }}"}}\nspec:',
     );
     put({ ...LOCAL, 'web/templates/pod.yaml': random, 'web/values-live.yaml': 'shared: false\n' });
