@@ -12,5 +12,5 @@ const current = new AsyncLocalStorage<Drafts>();
 export const withDrafts = <T>(drafts: Drafts, work: () => Promise<T>): Promise<T> =>
   current.run(drafts, work);
 
-/** The content to read instead of that of an existing file. Outside of `withDrafts`, there is none. */
+/** Returns the unsaved new content of a file. Undefined if the file has no draft, or if `withDrafts` is not running. */
 export const draftOf = (path: string): Uint8Array | undefined => current.getStore()?.get(realpathSync(path));

@@ -67,7 +67,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
       installation,
       reader,
       environment,
-      // The digest must be that of a record, whatever the cache has.
+      // `--digest` must print the same digest as a signed check, so it follows the same rules for remotes.
       fetching: openFetching({ args, io, found, isSigned: args.has('digest') }),
       // No chart may be left out, because the output is applied, or compared with a record.
       mayLack: false,

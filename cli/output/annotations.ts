@@ -92,7 +92,7 @@ function annotationOf(findings: Group, level: Annotation['level'], { titles }: C
   };
 }
 
-/** The annotated line may be only that of a release, so the text names the value and the template of a remote. */
+/** Names the value and the template behind a finding in a fetched chart. The annotation itself may only point to the release. */
 const foreignLinesOf = ({ location }: Group[number]): readonly string[] =>
   location !== undefined && isRemoteName(location.source ?? '') ? [settingOf(location) ?? []].flat() : [];
 

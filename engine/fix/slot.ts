@@ -80,7 +80,7 @@ function operationsAt(
   if (keys.some((key, at) => listIndexOf(key) !== undefined && isMissing(at)))
     throw new FixRefusal("its list comes from the chart's defaults: copy the list to your values first");
   const defaults = valueAt(object, parsePointer(operation.path).slice(0, -1));
-  // A list in the user's values replaces that of the defaults.
+  // Helm does not merge lists, so the user's new list must repeat the chart's default items.
   if (operation.op === 'add' && keys.at(-1) === '-' && isMissing(-1) && Array.isArray(defaults))
     return [{ op: 'add', path: pointerOf(keys.slice(0, -1)), value: [...defaults, operation.value] }];
   return settingAt(keys, valueAt(value, keys), placed);

@@ -64,8 +64,8 @@ export function positionsAlong(
 }
 
 /**
- * The opposite of `locate`: the outermost value that begins at a position, or else the last one that begins before it. The pointer begins at
- * the YAML document, and `line` is that of the value.
+ * Finds the outermost value that begins at a position, or else the last one that begins before it. Returns the value's JSON pointer within
+ * its YAML document, and the line on which it begins.
  */
 export function pointerAt(
   { bytes }: Source,

@@ -58,7 +58,7 @@ const LOGIN =
   /:\/\/[\w.-]{0,100}:(?!\d+\/)[^\s@\uFFFC]{1,200}@|(?:^|[:=\s])\w{1,100}\/[^\s/@\uFFFC]{1,200}@(?!sha256:|v\d)|identified by '[^\uFFFC]/i;
 /** A map or list of credentials, whose entries may have any name. */
 const SEVERAL =
-  /(?:passwords|tokens|secrets|credentials|api[_-]?keys)["']?:[ \t\r]{0,9}[\n{]\s{0,99}["']?([\w.@-]{1,100})["']?:[ \t]{0,40}["']?([^\s"',]{1,200})/gi;
+  /(?:passwords|tokens|secrets|credentials|api[_-]?keys|users|logins|accounts)["']?:[ \t\r]{0,9}[\n{]\s{0,99}["']?([\w.@-]{1,100})["']?:[ \t]{0,40}["']?([^\s"',]{1,200})/gi;
 /** A name, and the first word of its value. */
 const ASSIGNMENT =
   /(?<![\w.-])([\w.-]{1,100})(?=["']?(?:[ \t]{0,40}[:=>]|[ \t])[ \t]{0,40}["']?([^\s"',;<]{0,200}))/g;

@@ -3,6 +3,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { isForEveryChart } from '../../engine/config/values.ts';
+import type { UncheckedPart } from '../../engine/evaluate/decide/parts.ts';
+import type { RenderedStream } from '../../engine/render/source.ts';
 import { isCovered } from './covered_paths.ts';
 import type { ChartRun } from './rendering.ts';
 import {
@@ -16,7 +18,7 @@ import {
 import { splitName, tierOf } from './tiers.ts';
 import { type FoundValues, nameInChart } from './values_files.ts';
 
-interface ChartRunOptions {
+export interface ChartRunOptions {
   /** The folder that was searched. */
   readonly folder: string;
   readonly root: string;
@@ -81,6 +83,29 @@ export function chartRunsOf(chart: string, options: ChartRunOptions): readonly C
     ...others.map(runOf),
     ...fallbacks.map((file): ChartRun => ({ ...runOf({ name: '', file, common: [] }), isInstead: true })),
   ];
+}
+
+/** The values files that no check would use: the Project has only one environment, which has other values and no `paths`. */
+export function skippedValuesOf(
+  chart: string,
+  options: ChartRunOptions,
+  rendered: readonly RenderedStream[],
+): readonly UncheckedPart[] {
+  const { environment, settings, found, mayLack } = options;
+  const isOnly = environment !== undefined && (environment.siblings ?? []).length === 0;
+  if (!mayLack || !isOnly || environment.paths !== undefined || environment.rest !== undefined) return [];
+  const isRendered = rendered.some(({ source }) => resolve(source.rendering?.path ?? '') === resolve(chart));
+  if (settings.values.length > 0 || found.length === 0 || !isRendered) return [];
+  const steps = chartRunsOf(chart, options).flatMap(({ source }) => source.job.values);
+  const used = new Set(steps.flatMap((step) => (step.kind === 'yaml' ? resolve(step.name) : [])));
+  return found
+    .filter(({ file }) => !used.has(resolve(file)))
+    .map(({ file }) => ({
+      part: `${chart} (${relative(chart, file)})`,
+      reason: 'no environment uses this values file',
+      remedy: 'add paths: ["."] to the environment to check it too, or leave it out with --exclude',
+      location: { file, line: 1, column: 1 },
+    }));
 }
 
 const isOfAnother = (name: string, environment: RenderedFor | undefined): boolean =>

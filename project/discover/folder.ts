@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import type { Source } from '../../engine/index.ts';
 import { findNothing } from '../../engine/render/remote.ts';
 import { rootOf } from '../../engine/render/root.ts';
-import { chartRunsOf } from './chart_runs.ts';
+import { type ChartRunOptions, chartRunsOf, skippedValuesOf } from './chart_runs.ts';
 import { mayBeGitOps } from './contents.ts';
 import type { FolderContents, LeftOut } from './search.ts';
 import type { ManifestReadOptions } from './settings.ts';
@@ -45,6 +45,11 @@ export async function readFolder(
     contained.helmfiles && (await (await import('./helmfile.ts')).renderHelmfiles(contained, root, by));
   const rest = installed?.rest ?? contained;
   const { others, leftOut } = rest;
+  const optionsOf = (chart: string): ChartRunOptions => ({
+    ...{ folder, root, environment, settings, mayLack },
+    charts: contained.charts,
+    found: contained.values?.get(chart) ?? [],
+  });
   const done = await renderContained(
     rest,
     {
@@ -56,16 +61,7 @@ export async function readFolder(
       root,
       cluster: settings.cluster,
       mayLack,
-      runsOf: (chart) =>
-        chartRunsOf(chart, {
-          folder,
-          root,
-          environment,
-          settings,
-          charts: contained.charts,
-          found: contained.values?.get(chart) ?? [],
-          mayLack,
-        }),
+      runsOf: (chart) => chartRunsOf(chart, optionsOf(chart)),
     },
     installed?.releases,
   );
@@ -87,6 +83,9 @@ export async function readFolder(
     unchecked: [
       ...rendered.flatMap((one) => one.unchecked ?? []),
       ...done.unchecked,
+      ...rest.charts.flatMap((chart) =>
+        done.covered.has(resolve(chart)) ? [] : skippedValuesOf(chart, optionsOf(chart), rendered),
+      ),
       ...(installed?.unchecked ?? []),
     ],
     searched: {

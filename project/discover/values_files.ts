@@ -91,7 +91,7 @@ export function valuesOfCharts(
     const named = inside === undefined ? chartsNamedIn(path, charts) : [inside];
     const near = chartsNear(file, named.length > 0 ? named : charts);
     const isOpen = named.length === 0 && near.length > 1;
-    // In `redis/values.yaml` and `envs/prod/redis.yaml`, the name is more than that of an environment.
+    // `redis/values.yaml` and `envs/prod/redis.yaml` name an application, so they are not for every chart of an environment.
     const isOfEnvironment =
       !name.includes('/') &&
       (OF_ENVIRONMENTS.test(path) || tierOf(name.replace(/[-_.].*/, '')) !== undefined);

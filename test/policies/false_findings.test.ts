@@ -252,6 +252,8 @@ describe('a value of a Secret', () => {
     ['app.yaml', 'header:\n  Authorization: Bearer kettle\n'],
     ['app.yaml', 'passwords:\n  admin: kettle\n'],
     ['app.yaml', ['password: $', '{DB_PASSWORD:kettle}'].join('')],
+    ['app.yaml', 'users:\n  admin: kettle\n'],
+    ['app.yaml', 'users: {admin: kettle}'],
     ['passwords.yaml', 'admin: kettle\n'],
     ['PASSWORD_APP_USER', 'kettle'],
     ['DB_URL', 'jdbc:oracle:thin:shop/kettle@db:1521/shop'],

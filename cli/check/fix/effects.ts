@@ -21,7 +21,7 @@ interface CheckedObject {
   readonly isIgnored: boolean;
 }
 
-/** The result of a check. `gaps` tell what could not be read or checked. */
+/** The objects that a check evaluated. `gaps` has one message for each error and each part that was not checked. */
 export interface CheckState {
   readonly objects: ReadonlyMap<string, CheckedObject>;
   readonly gaps: readonly string[];

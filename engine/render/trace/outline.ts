@@ -13,7 +13,7 @@ export interface OutlineField {
   readonly indent: number;
   /** The fields that contain it, the outermost first. */
   readonly above: readonly OutlineField[];
-  /** The offset of its line in the template. A field of a `define` has that of the line that includes it. */
+  /** The offset of the field's line in the template. For a field inside a `define`, this is the line with the `include`. */
   readonly line: number;
   /** The actions that write its value, and the `with` or `if` right before it. */
   readonly actions: ScopedPart[];

@@ -37,6 +37,19 @@ async function findings(...flags: readonly string[]): Promise<readonly unknown[]
 }
 
 describe('the values files of a chart', () => {
+  it('count as not checked if the only environment has other values and no paths', async () => {
+    write({
+      ...chart('live'),
+      ...project('name: production, tier: production, namespaces: [shop]'),
+      'web/values-production.yaml': 'mode: live\n',
+      'web/values-staging.yaml': 'mode: debug\n',
+    });
+    expect([
+      await findings('--fail-on', 'warn'),
+      await findings('--exclude', 'web/values-staging.yaml'),
+    ]).toEqual([[1, 'production warn web/values-staging.yaml'], [0]]);
+  });
+
   it('have their own finding about a random value', async () => {
     write({
       ...chart('live'),
