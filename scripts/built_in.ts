@@ -15,6 +15,8 @@ const FILES: Readonly<Record<string, Exports>> = {
   cipher: { '@noble/ciphers/salsa.js': ['xsalsa20poly1305'] },
   curves: { '@noble/curves/nist.js': ['p256', 'p384'] },
   cookies: { cookie: ['parseCookie', 'stringifySetCookie'] },
+  cron: { croner: ['Cron'] },
+  mail: { nodemailer: ['createTransport'] },
   templates: { 'hono/html': ['html', 'raw'] },
   markdown: { marked: ['Lexer'] },
   metrics: { 'prom-client': ['Counter', 'Gauge', 'Histogram', 'Registry'] },

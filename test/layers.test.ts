@@ -47,7 +47,7 @@ const PACKAGES: Readonly<Record<Folder, readonly string[]>> = {
     'ajv',
     'pg',
   ],
-  engine: ['@open-policy-agent/opa-wasm', 'yaml', 'ajv', 're2js'],
+  engine: ['@open-policy-agent/opa-wasm', 'yaml', 'ajv', 're2js', 'croner'],
   base: [],
   kube: ['@kubernetes/client-node'],
   reports: ['marked', 'hono'],

@@ -61,7 +61,7 @@ export const ENVIRONMENT_BINDINGS: Readonly<Record<string, Binding>> = {
   ...Object.fromEntries(
     `name tier cluster namespaces namespaceSelector namespacesFrom clusterScoped kubernetes apiVersions values packs enforce rules existing
     failOn against accepted attestations require enforceRecord mutations rollback reinstate startWithin completeWithin approvals requester
-    generators callers breakGlass onCall implicitDeletes`
+    generators callers breakGlass onCall implicitDeletes promotion`
       .split(/\s+/)
       .map((key) => [key, 'bound']),
   ),
@@ -69,6 +69,10 @@ export const ENVIRONMENT_BINDINGS: Readonly<Record<string, Binding>> = {
   paths: 'free',
   // A grace keeps waiting changes valid, so adding one must not void them.
   grace: 'free',
+  // Freezes are checked again when a set starts, so the freeze of an incident and its end void nothing.
+  freezes: 'free',
+  // Messages decide nothing.
+  notify: 'free',
   // The requester is checked when the change is released.
   deployers: 'free',
   // These only say how long evidence is kept.

@@ -3,6 +3,7 @@
 // finds mistakes in these settings that the JSON Schema cannot.
 import type { Severity } from '../evaluate/decide/finding.ts';
 import { fieldOf, type JsonValue, textField } from '../manifest/index.ts';
+import type { Liftable } from './process.ts';
 import type { SchemaFault } from './schema.ts';
 
 /** One person with all their keys and logins. A person counts once, no matter how many of these they use. */
@@ -65,6 +66,8 @@ export interface ApprovalRule {
   readonly from: readonly string[];
   /** Which imported approvals count. Absent: none. */
   readonly imported?: ImportRule;
+  /** Makes the role an exception: it is needed only if these would deny, and then lifts them for one set. */
+  readonly lifts?: readonly Liftable[];
 }
 
 /** Who may use break-glass (a signed, temporary override for emergencies) in an environment, and under which limits. */

@@ -5,6 +5,7 @@ import type { Severity } from '../evaluate/decide/finding.ts';
 import type { JsonObject } from '../manifest/document.ts';
 import type { EnvironmentDelivery } from './delivery.ts';
 import type { ApprovalRule, BreakGlassRule } from './people.ts';
+import type { EnvironmentProcess } from './process.ts';
 import type { EnvironmentValues } from './values.ts';
 
 /** Which attestations are fetched. They must be signed by a signer that is trusted for `provenance` in this environment. */
@@ -143,7 +144,7 @@ export interface InventorySettings {
 export type Deployer = string | { readonly issuer: string; readonly project: string };
 
 /** A deployment target and its requirements. */
-export interface Environment extends EnvironmentDelivery {
+export interface Environment extends EnvironmentDelivery, EnvironmentProcess {
   readonly name: string;
   readonly tier: 'production' | 'staging' | 'testing' | 'development' | 'other';
   /** The cluster of its namespaces. Absent: any cluster. */

@@ -38,6 +38,8 @@ export interface Finding {
   readonly location?: Location;
   /** The id of the signed waiver or break-glass that lifted this denial. */
   readonly waiver?: string;
+  /** For a finding about the process: the earliest time at which the change can pass. RFC 3339 in UTC. Absent if that is unknown. */
+  readonly notBefore?: string;
   /** Set if the object had this fault before the change, and the change did not touch it. Such a finding warns instead of failing. */
   readonly inherited?: true;
   /** Set at admission and in an audit if the finding would deny, but `enforce`, `rules` or the rule's date make it milder. */

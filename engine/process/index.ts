@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+// The deployment process: promotion from earlier environments, and freezes. All functions take the time and verified facts as arguments.
+// - facts.ts has the types, and rules.ts the codes of the findings.
+// - soak.ts decides how far images have come. metrics.ts writes the questions for Prometheus, and compares the answers with their limits.
+// - freeze.ts says when an environment is frozen, with cron.ts and local_time.ts.
+export {};
