@@ -13,6 +13,7 @@ import { settingsDigestsOf } from './binding.ts';
 import { durationMs } from './delivery.ts';
 import { deployerFaults } from './deployers.ts';
 import { declaredTwice } from './duplicates.ts';
+import { allEnvironments } from './environments.ts';
 import { exemptionFaults } from './exemptions.ts';
 import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
@@ -184,10 +185,10 @@ export function projectIn(cluster: string | undefined, project: Project): Projec
             : `the Project has the clusters: ${known}`,
       },
     );
-  const environments = project.environments.filter(
-    (environment) => environment.cluster === undefined || environment.cluster === cluster,
-  );
-  return { ...project, environments };
+  const isHere = (one: Environment): boolean => one.cluster === undefined || one.cluster === cluster;
+  const elsewhere = allEnvironments(project).filter((one) => !isHere(one));
+  const environments = project.environments.filter(isHere);
+  return { ...project, environments, ...(elsewhere.length > 0 && { elsewhere }) };
 }
 
 const PRODUCTION_SECONDS = 8 * 3600;

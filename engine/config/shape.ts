@@ -19,6 +19,8 @@ import type { UiSettings } from './ui.ts';
 /** The file `countersign.yaml`. Paths in it are relative to its own folder. */
 export interface Project extends ProjectDelivery {
   readonly environments: readonly Environment[];
+  /** The environments of other clusters, which `projectIn` has removed from `environments`. It is no key of the file. */
+  readonly elsewhere?: readonly Environment[];
   /** What the webhook does with objects that belong to no environment. Default: `deny`. */
   readonly unmapped: 'deny' | 'warn' | 'allow';
   readonly exemptions?: readonly Exemption[];
