@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The statement `applied/v1`, which the webhook signs to say whether all objects of an approved set have reached a cluster.
+import type { ImageRun } from '../../process/facts.ts';
 import type { Sha256 } from '../../record/listing.ts';
 
 export const APPLIED_TYPE = 'https://countersign.dev/attestation/applied/v1';
@@ -37,6 +38,10 @@ export interface AppliedPredicate {
   readonly unreadable?: readonly string[];
   /** The workloads of a complete set that are not available yet. */
   readonly unready?: readonly string[];
+  /** The digests of the set's images. Only an environment that takes part in a promotion states them, and `runs`. */
+  readonly images?: readonly string[];
+  /** The runs of the application's images that go on, and those that have just ended. */
+  readonly runs?: readonly ImageRun[];
 }
 
 /** A short text that is the same for two statements if they say the same. It begins with the status. */

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ways in which a check, an admission and the web UI get the evidence for a promotion.
+import type { Environment } from '../../engine/config/project.ts';
+import type { Refusal } from '../../engine/delivery/bundle/set.ts';
+import type { ProvedEvidence } from '../../engine/process/evidence.ts';
+import type { PromotionEvidence } from '../../engine/process/facts.ts';
+
+/**
+ * Asks afresh what an environment and those of its `promotion.from` have signed about these images (`sha256:…`), and what they have revoked.
+ * Rejects with {AttestError} SERVER_* | LEDGER_* if one of them gives no answer.
+ */
+export type EvidenceSource = (
+  environment: Pick<Environment, 'name' | 'promotion'>,
+  images: readonly string[],
+) => Promise<ProvedEvidence>;
+
+/** The evidence of a server, which also keeps what it has last learnt. */
+export interface ServerEvidence {
+  readonly source: EvidenceSource;
+  /**
+   * The last known evidence of an environment and those of its `promotion.from`. It has all their revocations. Its statements are about
+   * the images that run there, and those that `source` was asked about lately.
+   */
+  known(environment: Pick<Environment, 'name' | 'promotion'>): PromotionEvidence;
+  /** Why no set that rests on an earlier environment may start: its revocations are unknown, or older than five minutes. */
+  stale(environment: Pick<Environment, 'promotion'>): Refusal | undefined;
+  /** Calls the listener with the name of each environment whose statements or revocations have changed. */
+  onChange(listener: (environment: string) => void): void;
+}
