@@ -70,7 +70,7 @@ type SeenSoak = Exclude<Soak, { readonly state: 'missing' }>;
 const latestFirst = (a: AppliedImages, b: AppliedImages): number =>
   Date.parse(b.time) - Date.parse(a.time) || bytewise(a.statement, b.statement);
 
-/** One soak for each statement of each run of the image. A run that a later statement has ended is running in none of them. */
+/** One soak for each statement of each run of the image. The statement that reaches furthest says whether a run has ended. */
 function soaksOf(
   { digest, isLasting }: SetImage,
   applied: readonly AppliedImages[],
@@ -83,9 +83,10 @@ function soaksOf(
       .map((run) => ({ run, one })),
   );
   const keyOf = ({ from, workloads }: ImageRun): string => `${from} ${workloads.join(' ')}`;
-  const endings = new Map(
-    stated.flatMap(({ run }) => (run.ended === undefined ? [] : [[keyOf(run), run.ended] as const])),
-  );
+  const inOrder = stated
+    .map(({ run }) => run)
+    .sort((a, b) => Date.parse(a.until) - Date.parse(b.until) || Number('ended' in a) - Number('ended' in b));
+  const endings = new Map(inOrder.map((run) => [keyOf(run), run.ended]));
   return stated.flatMap(({ run, one: { environment, statement, set } }) => {
     const { workloads, from, until } = run;
     const endMs = Date.parse(from) + durationMs(soakOf(rule));
