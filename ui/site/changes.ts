@@ -74,6 +74,9 @@ export interface Change {
   readonly note: string;
   /** The next thing to do, in lower case as a hint of an error. */
   readonly remedy?: string;
+  /** For a waiting change: the rules of the soaks, metrics and freezes that hold it back, and from when it can pass without a lift. */
+  readonly waitsFor?: readonly string[];
+  readonly notBefore?: string;
   /** The digest of the set that has replaced it. */
   readonly successor?: string;
   /** The steps that the change has taken so far. */

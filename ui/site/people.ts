@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interface through which the web UI reads signed statements and the approvals of a change. ui/people implements it.
+
 import type { GatheredStatements, StatementFile } from '../../engine/approvals/index.ts';
+import type { Liftable } from '../../engine/config/process.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 
 /** An approval that counts now. */
@@ -17,6 +19,8 @@ export interface RoleState {
   readonly role: string;
   /** The number of approvals that the role requires. */
   readonly count: number;
+  /** Set if the role is not required: its approvals would lift these, or have lifted them. Otherwise such a role is not listed. */
+  readonly lifts?: readonly Liftable[];
   readonly given: readonly GivenApproval[];
   /** The people who can still approve in this role. */
   readonly able: readonly string[];

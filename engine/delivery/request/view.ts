@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // A requested change as the server's routes `/v1/changes` show it to `deploy` and `approve`. Only the records in it are signed.
+import type { Liftable } from '../../config/process.ts';
 import type { Decision } from '../../evaluate/decide/decision.ts';
 
 /** How many digits of the set's digest make the id of a change. */
 export const ID_DIGITS = 12;
 
 /**
- * - `waiting`: only approvals are missing. `denied`: a rule denies it, so it must be requested again after a fix or a waiver.
+ * - `waiting`: only approvals, time or a lift are missing. `denied`: a rule denies it, so it must be requested again after a fix or a waiver.
  * - `released`: a signed record allows it, and it may be applied or is in force.
  * - `superseded`: a newer request came while it waited. `replaced`: it was in force, and a newer change has ended it.
  * - `expired`: it has waited too long, was not applied in time, or the Project has changed. The same request renews it.
@@ -32,6 +33,16 @@ export interface RoleProgress {
   readonly approvedBy: readonly string[];
   /** The people and the groups of a login provider who could give a missing one. */
   readonly missing: readonly string[];
+  /** Set if the role is not required: its approvals would lift these, or have lifted them. Otherwise such a role is not listed. */
+  readonly lifts?: readonly Liftable[];
+}
+
+/** A soak, a metric or a freeze that holds a change back. `rule` is that of its finding. */
+export interface Obstacle {
+  readonly rule: string;
+  readonly message: string;
+  /** When it ends, RFC 3339. Absent if that is unknown. */
+  readonly notBefore?: string;
 }
 
 /** One change in a list. */
@@ -50,6 +61,12 @@ export interface ChangeSummary {
   /** The state in one sentence, in lower case. */
   readonly note: string;
   readonly approvals: readonly RoleProgress[];
+  /** What a waiting change waits for besides approvals. Absent if there is nothing. */
+  readonly waitsFor?: readonly Obstacle[];
+  /** From when it can pass without a lift. Absent if it waits for no time, or for an unknown one. */
+  readonly notBefore?: string;
+  /** Why the server's latest attempt to check it has failed. The server tries again. */
+  readonly trouble?: string;
   /** Whether the change waits for an approval that the caller could give. */
   readonly isForCaller: boolean;
   /** Its address in the web UI. */
@@ -58,7 +75,7 @@ export interface ChangeSummary {
 
 /** One change with its latest check. */
 export interface ChangeView extends ChangeSummary {
-  /** Changes whenever the state, the approvals or `isKnown` change. `?after=VERSION` waits for that. */
+  /** Changes whenever the state, its note, the approvals or `isKnown` change. `?after=VERSION` waits for that. */
   readonly version: string;
   /** Whether the change is released and every replica of the server would admit it. */
   readonly isKnown: boolean;
