@@ -24,6 +24,7 @@ type Pass =
   | 'replaceable'
   | 'connect'
   | 'unprotected'
+  | 'unfrozen'
   | `on-call.${OnCallAct}`;
 
 export const passed = (why: Pass, message: string, path?: string): DeliveryFinding => ({

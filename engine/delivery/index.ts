@@ -17,6 +17,7 @@
 // - drift/ compares the objects that the cluster stores with the sets in force.
 // - gitops/ checks a sync of Argo CD and the promotion of a Rollout before they start, with the sets from live.ts.
 // - namespace.ts allows `helm --create-namespace`. immutable.ts allows a deletion that changes an immutable field, with stored.ts.
+// - freeze.ts says which requests a freeze stops where no set approves them, and guarded.ts where the webhook must see every change.
 // - on_call/ lets the people on call scale, pause and debug without a record.
 // - situation.ts and verdict.ts have the input and the result of the check. outcome.ts has the form that the evaluator gets.
 // - scopes.ts gives objects the ids that they have in the cluster.

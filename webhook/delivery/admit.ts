@@ -19,6 +19,7 @@ import type { DeliveryContext, DeliveryVerdict } from '../../engine/delivery/ver
 import type { DeliveryCheck } from '../admission/handler.ts';
 import type { Derivation, Derivations } from '../admission/owners/index.ts';
 import { WebhookError } from '../error.ts';
+import { checkUnderFreezes, type FreezeContext } from './freezes.ts';
 import { noteWrite } from './notes.ts';
 import type { ProtectionSettings } from './protection.ts';
 import type { Timekeeper } from './timekeeper.ts';
@@ -29,6 +30,7 @@ export interface WriteCheckContext {
   readonly timekeeper: Timekeeper;
   readonly derivation: Pick<Derivations, 'evaluate'>;
   readonly definitions: Definitions | undefined;
+  readonly freezing: FreezeContext;
   /** Reads the events that other replicas have added to the ledger. */
   readonly catchUp: () => Promise<void>;
   /** Says, for a denial, how long ago the record sources were read. */
@@ -75,7 +77,14 @@ export const finalFindings = (
  * `approval` names the record that approves the object, and `previous` that of the set which this write replaces or rolls back to. The
  * caller runs `onAllowed` if the whole admission is allowed.
  */
-export async function checkProtectedWrite(
+export const checkProtectedWrite = (
+  request: WriteRequest,
+  environment: Environment,
+  context: WriteCheckContext,
+): Promise<DeliveryCheck> =>
+  checkUnderFreezes(request, environment, context.freezing, (one) => checkWriteIn(request, one, context));
+
+async function checkWriteIn(
   request: WriteRequest,
   environment: Environment,
   context: WriteCheckContext,

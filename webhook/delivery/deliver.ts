@@ -5,13 +5,14 @@
 // - Any other write in a protected environment must match an approved set, or be a controller's own work (admit.ts).
 // - An object without a namespace that an approved set names is checked in the protected `clusterScoped` environment, or else in that
 //   of the set.
-// - A request in an unprotected environment is not checked, and gets a warning at most.
+// - A request in an unprotected environment is checked only against its freezes (freezes.ts), and may get a warning.
 
 import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import type { WriteRequest } from '../../engine/delivery/actor/index.ts';
 import { passed, UNCHECKED_APPROVALS } from '../../engine/delivery/findings.ts';
 import { type Gate, gateOf } from '../../engine/delivery/gitops/index.ts';
+import { hasFreezes } from '../../engine/delivery/guarded.ts';
 import { liveSets } from '../../engine/delivery/live.ts';
 import { isRolloutPause } from '../../engine/delivery/on_call/index.ts';
 import type { Delivery } from '../../engine/delivery/outcome.ts';
@@ -19,6 +20,7 @@ import type { Placement } from '../../engine/index.ts';
 import type { DeliveryCheck } from '../admission/handler.ts';
 import type { ParsedReview } from '../admission/review.ts';
 import { checkProtectedWrite, deliveryInputFor, finalFindings, type WriteCheckContext } from './admit.ts';
+import { checkFreezes, checkUnderFreezes } from './freezes.ts';
 import { environmentOfNamed, environmentOfRequest } from './protection.ts';
 import { type KindOf, writeRequestOf } from './request.ts';
 
@@ -34,6 +36,19 @@ export const uncheckedApprovalsWarning = (environment: Environment | undefined):
     ? { delivery: { findings: [UNCHECKED_APPROVALS] } }
     : undefined;
 
+/** Checks an admission in an environment that requires no record. Resolves with undefined if there is nothing to say. */
+export async function checkUnprotected(
+  review: ParsedReview,
+  environment: Environment | undefined,
+  { kindOf, freezing }: Pick<DeliveryCheckContext, 'kindOf' | 'freezing'>,
+): Promise<DeliveryCheck | undefined> {
+  const frozen =
+    environment !== undefined && hasFreezes(environment)
+      ? await checkFreezes(writeRequestOf(review, kindOf), environment, freezing)
+      : undefined;
+  return frozen ?? uncheckedApprovalsWarning(environment);
+}
+
 /** Checks one admission. `environment` is that of the request's own namespace. Resolves with undefined if there is nothing to check. */
 export async function checkAdmissionDelivery(
   review: ParsedReview,
@@ -47,12 +62,12 @@ export async function checkAdmissionDelivery(
     return { ...checked, delivery: { ...checked.delivery, placement: { environment: naming.name } } };
   }
   const isInProtected = environment !== undefined && isProtected(environment);
-  if (!isInProtected && review.group !== 'argoproj.io') return uncheckedApprovalsWarning(environment);
+  if (!isInProtected && review.group !== 'argoproj.io') return checkUnprotected(review, environment, context);
   const request = writeRequestOf(review, context.kindOf);
   const ordinary = async (): Promise<DeliveryCheck | undefined> =>
     isInProtected
       ? checkProtectedWrite(request, environment, context)
-      : uncheckedApprovalsWarning(environment);
+      : checkUnprotected(review, environment, context);
   const gate = gateOf(request, context.protection.found.project);
   if (gate === undefined) return ordinary();
   if (isInProtected && isRolloutPause(deliveryInputFor(request, environment, context))) return ordinary();
@@ -64,7 +79,9 @@ export async function checkAdmissionDelivery(
   // An unprotected target needs no gate. An Application outside every environment is allowed, and anything else is an ordinary write.
   if (target === undefined || !isProtected(target))
     return environment === undefined && request.kind === 'Application' ? { delivery: OPEN_GATE } : ordinary();
-  const gated = evaluateGate(gate, { request, target }, context);
+  const { delivery: gated } = await checkUnderFreezes(request, target, context.freezing, async (one) => ({
+    delivery: evaluateGate(gate, { request, target: one }, context),
+  }));
   // `isComplete` means that the request changes only fields that the gate checks. The target environment then decides alone (`placement`),
   // so that a break-glass signed for the target counts. The same holds for an object outside every environment, as an Application usually
   // is. The target's policies apply only if both the gate and the target ask for them.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Lets only approved objects into protected environments (docs/start/protected-environment.md). engine/delivery makes the decisions. This
 // folder supplies the approved sets, and each environment's timeline: the history of which sets are in force.
-// - deliver.ts and admit.ts check one admission, which request.ts describes. protection.ts finds its environment.
+// - deliver.ts and admit.ts check one admission, which request.ts describes. protection.ts finds its environment, and freezes.ts
+//   applies freezes, also where no record is required.
 // - sources/ fetches and verifies change bundles. catalogues.ts prepares their sets, arrivals.ts logs them, and ages.ts words their age.
 // - controller.ts runs the background loop, with the cluster's identity.ts and definitions.ts. scoped.ts applies the latter to ids.
 // - timekeeper.ts advances the timelines. journal.ts stores them, and event_reader.ts reads them from the ledger (reading_worker.ts).
@@ -20,6 +21,7 @@ import type { Installation } from '../../project/installation.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
 import type { AdmissionSteps } from '../admission/handler.ts';
 import type { PlacementResolver } from '../admission/namespaces/placement.ts';
+import { unwatchedObjects } from '../admission/owners/index.ts';
 import { parseReview } from '../admission/review.ts';
 import { WebhookError } from '../error.ts';
 import type { Gauges, Series } from '../observability/gauges.ts';
@@ -29,10 +31,12 @@ import { describeAges } from './ages.ts';
 import { logArrivals } from './arrivals.ts';
 import { type Catalogues, openCatalogues } from './catalogues.ts';
 import { type DeliveryController, type OpenLedger, startDeliveryController } from './controller.ts';
-import { checkAdmissionDelivery, uncheckedApprovalsWarning } from './deliver.ts';
+import { checkAdmissionDelivery, checkUnprotected, uncheckedApprovalsWarning } from './deliver.ts';
+import { openFreezeFilter } from './freezes.ts';
 import {
   environmentOfRequest,
   evaluatedEnvironments,
+  kindAmongDeclared,
   namesWithoutNamespace,
   type ProtectionSettings,
   protectedEnvironments,
@@ -108,6 +112,9 @@ export function openDeliveries(
   let protection: ProtectionSettings | undefined;
   /** Whether admissions must be parsed here: an environment is protected, or gets a warning because its approvals are not checked. */
   let needsBody = false;
+  /** Whether a body must be parsed because of freezes. */
+  let concernsFreezes = openFreezeFilter([]);
+  const stored = unwatchedObjects(api, log);
   let started: { readonly ledger: OpenLedger; readonly onStatements: () => void } | undefined;
   let controller: DeliveryController | undefined;
   let sets: readonly ApprovedSet[] = [];
@@ -204,10 +211,15 @@ export function openDeliveries(
     unreadable: (environment) => new Map(controller?.unreadable()).get(environment) ?? [],
     async deliver(body, placement) {
       const current = protection;
-      if (current === undefined || !needsBody) return undefined;
+      if (current === undefined || !(needsBody || concernsFreezes(body, now()))) return undefined;
       const review = parseReview(body);
       const own = environmentOfRequest(review.namespace, placement, current);
-      if (protectedEnvironments(current).length === 0) return uncheckedApprovalsWarning(own);
+      const freezing = { project: current.found.project, stored, account, now };
+      if (protectedEnvironments(current).length === 0)
+        return checkUnprotected(review, own, {
+          freezing,
+          kindOf: (group, plural) => kindAmongDeclared(current, group, plural),
+        });
       if (controller === undefined)
         throw new WebhookError('NOT_READY', 'not ready: the check of approved sets is starting');
       const sourcesAge = (): string =>
@@ -217,6 +229,7 @@ export function openDeliveries(
       return checkAdmissionDelivery(review, own, {
         ...controller.partsFor(),
         protection: current,
+        freezing,
         place,
         sourcesAge,
       });
@@ -229,6 +242,7 @@ export function openDeliveries(
       needsBody =
         environments.length > 0 ||
         evaluatedEnvironments(next).some((one) => uncheckedApprovalsWarning(one) !== undefined);
+      concernsFreezes = openFreezeFilter(evaluatedEnvironments(next));
       if (isNew && environments.length > 0 && api === undefined) settings.system.warn(NO_CONNECTION);
       const cluster = next.found.project.environments.find((one) => one.cluster !== undefined)?.cluster;
       await Promise.all([

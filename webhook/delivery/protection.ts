@@ -7,6 +7,7 @@ import type { Environment } from '../../engine/config/project.ts';
 import type { Approvals } from '../../engine/delivery/bundle/set.ts';
 import type { Load } from '../../engine/delivery/bundle/stale.ts';
 import { splitObjectId } from '../../engine/delivery/ids.ts';
+import { pluralOf } from '../../engine/delivery/reach.ts';
 import type { PolicyInForce } from '../../engine/evaluate/binding.ts';
 import type { Placement } from '../../engine/index.ts';
 import type { LoadedProject } from '../../project/project.ts';
@@ -41,6 +42,16 @@ export const namesWithoutNamespace = ({ sets }: Approvals): readonly ApprovedNam
         .filter((id) => splitObjectId(id).namespace === '')
         .map((id) => ({ id, environment })),
     );
+
+/** The kind of a custom resource that `derived` names. A server without a protected environment does not watch the definitions. */
+export const kindAmongDeclared = (
+  { found: { project } }: ProtectionSettings,
+  group: string,
+  plural: string,
+): string | undefined =>
+  (project.derived ?? [])
+    .flatMap(({ kinds }) => kinds.map((name) => name.split('/')))
+    .find(([its, kind]) => its === group && kind !== undefined && pluralOf(kind) === plural)?.[1];
 
 /** The environment that protects an object by its name, if any. */
 export function environmentOfNamed(id: string, protection: ProtectionSettings): Environment | undefined {

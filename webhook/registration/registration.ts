@@ -4,6 +4,7 @@
 // current.
 
 import { failureOf } from '../../base/error.ts';
+import { isProtected } from '../../engine/config/delivery.ts';
 import type { Project } from '../../engine/config/project.ts';
 import { type Connection, openWatch } from '../../kube/index.ts';
 import type { Host, Notifier } from '../../project/host.ts';
@@ -184,7 +185,7 @@ function inCluster(
     ...tracker,
     withKeys: async (open) => {
       // With a protected environment, several replicas need one ledger in PostgreSQL (`ledger.url`).
-      if (tracker.scope()?.protection !== undefined && ledger.url === undefined)
+      if (tracker.scope()?.protection?.environments.some(isProtected) && ledger.url === undefined)
         refuseSecondReplica(replica, configuration);
       const key = keys === undefined || settings.hasOwnKey ? await options.key() : await keys.recordKey();
       signer = key.signer;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // An approved set is a verified change bundle: the objects that one record allows into an environment. The webhook compares admissions with
 // these plain values.
+import type { Freeze } from '../../process/facts.ts';
 import type { SetHeading } from '../../record/listing.ts';
 
 /** The steps of the check for a deliverer, in their order. A finding has the rule `delivery.<step>`. */
@@ -48,6 +49,8 @@ export interface ApprovedSet {
   readonly images: ReadonlySet<string>;
   /** The people whose approvals counted. */
   readonly approvers: readonly string[];
+  /** The occurrences of freezes that signed approvals or a break-glass lift for this set. */
+  readonly liftedFreezes?: readonly Freeze[];
   /** The signed bytes of the record. Only a server has them, for its web UI. */
   readonly statement?: Uint8Array;
   /** Set if the record never counts here: signature, ledger, verdict, scope, or objects that do not match. Nothing else in the set is proved then. */

@@ -8,6 +8,7 @@ import { isHook, isJob } from '../ids.ts';
 import { ADOPTED, type Situation } from '../situation.ts';
 import type { DeliveryVerdict } from '../verdict.ts';
 import { type DeliveryEvent, type EventOf, failedRun, GONE, type Start } from './events.ts';
+import { thawed } from './frozen.ts';
 import { droppedBy, idsOf, replacedBy, startEvents, wantedBy } from './succession.ts';
 import { nextTime, type Timeline } from './timeline.ts';
 import { startFault, validityOf } from './validity.ts';
@@ -55,7 +56,12 @@ export function announcedStarts(inspection: Inspection, withinMs?: number): read
       const set = catalogue.recordsOf(digest).find((one) => one.record === record);
       if (set === undefined) return [];
       // The record was valid when the request was allowed. A revocation or a newer set since then still stops it.
-      const then: Situation = { ...situation, now: new Date(time) };
+      // A freeze does not, because the object is stored: the freeze was lifted for that request, or the server did not know it yet.
+      const then: Situation = {
+        ...situation,
+        environment: thawed(situation.environment),
+        now: new Date(time),
+      };
       const mayStart = (id: string | undefined): boolean =>
         ['start', 'rollback'].includes(validityOf(set, id, then, { mayRollBack: how === 'rolled-back' }).is);
       // Hooks do not start a set that has other changes. If a hook fails, the cluster still runs the earlier set, which must stay in force.

@@ -8,6 +8,7 @@ import { fitsAny } from '../../config/names.ts';
 import type { ApprovedSet, Order, Refusal } from '../bundle/set.ts';
 import { splitObjectId } from '../ids.ts';
 import { minuteOf, type Situation, shortSetDigest } from '../situation.ts';
+import { stoppingFreezes } from './frozen.ts';
 import { idsOf, inForceWith, replacedBy, wantedBy } from './succession.ts';
 import { endOfSet, isInForce } from './timeline.ts';
 
@@ -44,7 +45,7 @@ export function recordFault(set: ApprovedSet, { timeline, outage }: Situation): 
  * 1. `refused` if the record is invalid or revoked, or does not cover the object's namespace.
  * 2. `in-force` if the set is in force, and no other set has changed the object since.
  * 3. `rollback` or `refused` (see `returnTo`) if the set would undo a newer one.
- * 4. `start` if the set may be applied for the first time, or again after a rollback has left it. Otherwise `refused`.
+ * 4. `start` if the set may be applied for the first time, or again after a rollback has left it, and no freeze stops it. Otherwise `refused`.
  * @param situation has the environment's approved sets (`catalogue`) and the history of those in force (`timeline`)
  */
 export function validityOf(
@@ -64,7 +65,7 @@ export function validityOf(
   const successor = successorOf(set, situation);
   if (successor !== undefined) return returnTo(set, successor, situation, intent);
   const late = startFault(set, situation);
-  if (late === undefined) return { is: 'start' };
+  if (late === undefined) return startUnlessFrozen(set, situation);
   if (!wasInForce) return refused(late);
   // The record has been in force, but could not start today. It may be a later check of a set that was running already. So the search for a
   // newer set is repeated with the time of the record that started the set.
@@ -73,7 +74,16 @@ export function validityOf(
   if (overtaker !== undefined) return returnTo(set, overtaker, situation, intent);
   // A set that was left by a rollback may be applied again: it is the newest that people approved.
   const end = endOfSet(timeline, set.digest);
-  return end === undefined || isRecent(end.time, situation) ? { is: 'start' } : refused(late);
+  return end === undefined || isRecent(end.time, situation)
+    ? startUnlessFrozen(set, situation)
+    : refused(late);
+}
+
+function startUnlessFrozen(set: ApprovedSet, situation: Situation): Validity {
+  const [freeze] = stoppingFreezes(set, situation);
+  return freeze === undefined
+    ? { is: 'start' }
+    : refused({ message: `the environment is frozen for ${JSON.stringify(freeze.reason)}` });
 }
 
 function foreignNamespaceFault({ namespaces }: ApprovedSet, id: string): Refusal | undefined {

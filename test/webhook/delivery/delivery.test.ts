@@ -10,3 +10,4 @@ import './signed_deletes.ts';
 import './charts.ts';
 import './server_facts.ts';
 import './on_call.ts';
+import './freezes.ts';

@@ -15,7 +15,11 @@ import { readEvents } from '../../../engine/delivery/timeline/statements.ts';
 import { isInForce, openDrift } from '../../../engine/delivery/timeline/timeline.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { findInstallation } from '../../../project/installation.ts';
-import { type Derivations, openDerivation } from '../../../webhook/admission/owners/index.ts';
+import {
+  type Derivations,
+  openDerivation,
+  unwatchedObjects,
+} from '../../../webhook/admission/owners/index.ts';
 import { parseReview } from '../../../webhook/admission/review.ts';
 import { openCatalogues } from '../../../webhook/delivery/catalogues.ts';
 import { openDriftReporter } from '../../../webhook/delivery/cluster/drift.ts';
@@ -160,6 +164,7 @@ export async function openWorld(options: WorldOptions = {}) {
     const frame = {
       ...{ protection, timekeeper, catchUp: journal.catchUp, definitions: undefined },
       derivation: derivationWith(options.owners),
+      freezing: { project, now, stored: options.owners ?? unwatchedObjects(undefined, log) },
       ...{ sourcesAge: () => 'read 1 s ago', kindOf: () => undefined, place: async () => undefined },
     };
 
@@ -197,6 +202,8 @@ export async function openWorld(options: WorldOptions = {}) {
       });
       const own = asked.namespace === 'unmapped' ? undefined : environment;
       const delivered = await checkAdmissionDelivery(parseReview(Buffer.from(body)), own, frame);
+      if (delivered === undefined && own !== undefined)
+        return async (): Promise<Delivery> => ({ findings: [] });
       if (delivered === undefined) throw new Error('the request was not checked');
       return async (store: () => void): Promise<Delivery> => {
         if (isForced || delivered.delivery.findings.every(({ result }) => result !== 'fail')) {

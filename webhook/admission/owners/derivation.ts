@@ -27,6 +27,12 @@ export interface Derivations {
   close(): Promise<void>;
 }
 
+/** Reads each object from the API server. Without `api`, every read fails. */
+export const unwatchedObjects = (api: ClusterApi | undefined, log: Log): StoredObjects => ({
+  watched: () => [],
+  read: api === undefined ? readNothing : openOwnerReader(api, log),
+});
+
 /** Starts to watch the workloads of the cluster. Without `api`, every write that needs an owner fails. */
 export function openDerivation({
   api,
@@ -37,8 +43,8 @@ export function openDerivation({
 }): Derivations {
   const workloads = api && openWorkloads(api, log, () => performance.now());
   const stored: StoredObjects = {
+    ...unwatchedObjects(api, log),
     watched: (place) => workloads?.watched(place) ?? [],
-    read: api === undefined ? readNothing : openOwnerReader(api, log),
   };
   return {
     evaluate: (request, settings) => derive(request, settings, stored),

@@ -8,5 +8,5 @@
 // lineage.ts reads an owner after a rule has denied, to prove that the fault is older than the request:
 // - predecessors.ts remembers the latest object of each owner, from watches.
 export type { Derivation } from '../../../engine/delivery/actor/derive/index.ts';
-export { type Derivations, openDerivation } from './derivation.ts';
+export { type Derivations, openDerivation, unwatchedObjects } from './derivation.ts';
 export { openLineages } from './lineage.ts';

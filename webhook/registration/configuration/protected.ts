@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Builds the additional entries of `webhooks` for protected environments, in which every change requires an approved record.
+// Environments with freezes get them too, because a freeze stops the same changes.
 // The first entry sends only the writes that policies evaluate. These entries add deletions and all other kinds in protected namespaces,
 // and syncs of Argo CD. They exclude the requests of the first entry, so that no request is evaluated twice.
 import { isProtected } from '../../../engine/config/delivery.ts';
 import type { Environment } from '../../../engine/config/sections.ts';
+import { isGuarded } from '../../../engine/delivery/guarded.ts';
 import { SYNC_RULES, startsProtectedSync } from './argo_sync.ts';
 import {
   anyOf,
@@ -84,16 +86,22 @@ const NAMESPACE = `${IS_NAMESPACE} ? request.name : has(request.namespace) ? req
 
 /**
  * Builds one entry for namespaces that are protected by name (`named`), one for each label selector (`selected`), one for syncs of Argo
- * CD, and those for `single` objects. `conditions` are for the first entry, and keep syncs from it. Both lists are empty if no environment is protected.
+ * CD, and those for `single` objects. `conditions` are for the first entry, and keep syncs from it. Both lists are empty if no environment is protected
+ * or has freezes.
  */
 export function buildProtectionWebhooks(inputs: ProtectionInputs): {
   readonly hooks: readonly WebhookEntry[];
   readonly conditions: readonly MatchCondition[];
 } {
   const { environments, exempt } = inputs;
-  if (!environments.some(isProtected)) return { hooks: [], conditions: [] };
+  if (!environments.some(isGuarded)) return { hooks: [], conditions: [] };
   const namespaces = describeProtectedNamespaces(environments, inputs.lists);
-  const isSync = startsProtectedSync(namespaces, exempt);
+  // A sync is checked against approved sets, so an environment that only has freezes needs no entry for syncs.
+  const hasSyncs = environments.some(isProtected);
+  const isSync = startsProtectedSync(
+    describeProtectedNamespaces(environments, inputs.lists, isProtected),
+    exempt,
+  );
   const notSync = {
     why: 'syncs of Argo CD, which have their own webhook',
     name: 'not-a-sync',
@@ -106,7 +114,7 @@ export function buildProtectionWebhooks(inputs: ProtectionInputs): {
     ...RECOVERY_CONDITIONS,
     STATUS_UPDATE,
     notSentTwice(inputs),
-    notSync,
+    ...(hasSyncs ? [notSync] : []),
   ];
   const within = (expression: string): MatchCondition => ({
     why: 'other namespaces',
@@ -153,6 +161,7 @@ export function buildProtectionWebhooks(inputs: ProtectionInputs): {
       rules,
     }),
   );
+  if (!hasSyncs) return { hooks: [named, ...selected], conditions: [] };
   return { hooks: [named, ...selected, sync, ...single], conditions: [notSync] };
 }
 

@@ -3,9 +3,10 @@
 // API server then sends deletions, Secrets and custom kinds only from these namespaces.
 // The precedence follows engine/config/namespaces.ts: names and patterns, lists, selectors, the pattern `*`. A match condition sees only
 // the name of a namespace, so each label selector requires its own entry in `webhooks`.
-import { isProtected } from '../../../engine/config/delivery.ts';
+
 import { fitsName, isPattern, patternRank } from '../../../engine/config/names.ts';
 import type { Environment, LabelSelector } from '../../../engine/config/sections.ts';
+import { isGuarded } from '../../../engine/delivery/guarded.ts';
 import { anyOf, nameMatchesAny } from './cel.ts';
 
 /** One requirement of a label selector. */
@@ -34,10 +35,12 @@ const OPPOSITE = { In: 'NotIn', NotIn: 'In', Exists: 'DoesNotExist', DoesNotExis
 /**
  * A namespace is protected if `byName` is true, or if `byLabels` is true and one of `selectors` fits. This function builds these from the
  * environments. If no exact description exists, the result includes more namespaces, never fewer.
+ * @param isProtected selects the environments. By default, those with freezes count too
  */
 export function describeProtectedNamespaces(
   environments: readonly Environment[],
   lists: NamespaceLists,
+  isProtected: (environment: Environment) => boolean = isGuarded,
 ): ProtectedNamespaces {
   const [protectedOnes, unprotectedOnes] = [
     environments.filter(isProtected),

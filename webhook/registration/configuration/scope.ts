@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Derives from the loaded policies and the Project which requests the API server must send to the webhook, besides those of the fixed
 // rules. model.ts turns this scope into the webhook configuration.
-import { isProtected } from '../../../engine/config/delivery.ts';
+
 import { selectorKeys } from '../../../engine/config/namespaces.ts';
 import type { Environment, Project } from '../../../engine/config/project.ts';
 import { promotionCondition } from '../../../engine/delivery/gitops/index.ts';
+import { isGuarded } from '../../../engine/delivery/guarded.ts';
 import { type PackedEvaluator, type PackedRules, ruleSetsOf } from '../../../engine/evaluate/packed.ts';
 import { REACH } from '../../../engine/policy/reads/reach.ts';
 import { type KindReference, kindOfRule } from './kinds.ts';
@@ -21,7 +22,7 @@ export interface PolicyScope {
   readonly namespaceLabels: readonly string[];
   /** The match condition that sends a write to an Argo Rollout's status only if somebody other than its controller promotes it. */
   readonly promotions?: string;
-  /** Absent if no environment is protected. */
+  /** Absent if no environment is protected or has freezes. */
   readonly protection?: ProtectionScope;
 }
 
@@ -81,8 +82,8 @@ export function policyScopeOf(
     hasScale: named.includes(REACH.replicas) || named.includes(REACH.scale),
     promotions: promotionCondition(loadedProject ?? initialProject),
   };
-  if (!environments.some(isProtected)) return forRules;
-  const clusterKinds = environments.some((one) => one.clusterScoped === true && isProtected(one))
+  if (!environments.some(isGuarded)) return forRules;
+  const clusterKinds = environments.some((one) => one.clusterScoped === true && isGuarded(one))
     ? kindsOfProject(loadedProject ?? initialProject)
     : undefined;
   return { ...forRules, protection: { environments, clusterKinds, approved } };

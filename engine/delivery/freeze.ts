@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides which requests a freeze stops where no approved set allows them: in an environment that requires or enforces no records. These
+// are the requests that would otherwise need a record. timeline/frozen.ts decides about approved sets.
+import { quotedList } from '../../base/text.ts';
+import { isProtected } from '../config/delivery.ts';
+import type { Environment, Project } from '../config/project.ts';
+import { componentOf, nodeOf } from '../controllers/index.ts';
+import { usersOf } from '../controllers/users.ts';
+import { freezesAt, unfrozenAt } from '../process/freeze.ts';
+import { FREEZE_RULE } from '../process/rules.ts';
+import { derive, type StoredObjects } from './actor/derive/index.ts';
+import type { WriteRequest } from './actor/request.ts';
+import { catalogueOf } from './catalogue.ts';
+import { checkDelivery, deliveryContextOf } from './check.ts';
+import { type DeliveryFinding, isDenial } from './findings.ts';
+import { actOf, isStopping, MANUAL } from './on_call/acts.ts';
+import type { ServerAccount } from './reader.ts';
+import { minuteOf } from './situation.ts';
+import { emptyTimeline } from './timeline/timeline.ts';
+
+/** A frozen environment. `stored` reads the owners of objects, and `account` is the webhook's own. */
+export interface FrozenContext {
+  readonly project: Project;
+  readonly environment: Environment;
+  readonly now: Date;
+  readonly stored: StoredObjects;
+  readonly account?: ServerAccount | undefined;
+}
+
+const NO_SETS = catalogueOf([], [], new Map());
+
+/** Whether a request goes on during a freeze although no record approves it. */
+export async function goesOnInFreeze(request: WriteRequest, frozen: FrozenContext): Promise<boolean> {
+  const { project, environment, now, stored, account } = frozen;
+  // Kubernetes only acts on stored objects, which the freeze holds still. Its pods are not compared with their templates, because an
+  // environment without records declares no `mutations`: a pod with an injected sidecar must come back too.
+  if ((componentOf(request.user.username) ?? nodeOf(request.user)) !== undefined) return true;
+  const situation = { environment, now, account, catalogue: NO_SETS, timeline: emptyTimeline() };
+  const context = deliveryContextOf(request, situation, { project });
+  if (!checkDelivery(context).findings.some(isDenial)) return true;
+  const act = actOf(context);
+  if (act !== undefined && context.onCall.some(({ may }) => may.includes(act))) {
+    // The ReplicaSet of an earlier version must not be made to run.
+    if (act === 'scale') return request.kind !== 'ReplicaSet' || isStopping(act, request);
+    if (act === 'pause') return true;
+    if (act === 'run-job') return isRunOfCronJob(request, frozen);
+  }
+  const derived = await derive(request, { project, environment }, stored);
+  return derived !== undefined && !derived.findings.some(isDenial);
+}
+
+/** Whether the controller of CronJobs could have made this Job from its stored CronJob. */
+async function isRunOfCronJob(request: WriteRequest, frozen: FrozenContext): Promise<boolean> {
+  const [username = ''] = usersOf('cronjob-controller');
+  const { name, mutations } = frozen.environment;
+  const annotations = [...(mutations?.annotations ?? []), MANUAL[0]];
+  const derived = await derive(
+    { ...request, user: { ...request.user, username } },
+    { project: {}, environment: { name, mutations: { ...mutations, annotations } } },
+    frozen.stored,
+  );
+  return derived !== undefined && !derived.findings.some(isDenial);
+}
+
+/** The denial of a change during a freeze. It says from when the change can pass, and who can lift the freeze. */
+export function freezeDenial(environment: Environment, now: Date): DeliveryFinding {
+  const { name, freezes, approvals = [], breakGlass } = environment;
+  const reasons = quotedList(freezesAt(freezes, now).map(({ reason }) => reason));
+  const notBefore = unfrozenAt(freezes, now)?.toISOString();
+  // Only a record carries a lift to the webhook.
+  const lifting = isProtected(environment) ? approvals.filter(({ lifts }) => lifts?.includes('freezes')) : [];
+  const ways = [
+    notBefore === undefined ? 'wait until the freeze is removed from the Project' : 'apply the change then',
+    ...lifting.map(
+      ({ role, from }) =>
+        `have ${quotedList(from)} approve it as ${JSON.stringify(role)} and deploy it again`,
+    ),
+    ...(breakGlass === undefined ? [] : [`have ${quotedList(breakGlass.from)} break the glass`]),
+  ];
+  return {
+    rule: FREEZE_RULE,
+    result: 'fail',
+    message: `environment ${JSON.stringify(name)} is frozen for ${reasons}, ${notBefore === undefined ? 'without an end' : `until ${minuteOf(notBefore)}`}`,
+    remedy: ways.join(', or '),
+    severity: 'high',
+    controls: [],
+    ...(notBefore && { notBefore }),
+  };
+}
