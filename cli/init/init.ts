@@ -20,6 +20,7 @@ import { type CheckScope, scopesOf, WHOLE } from './scope.ts';
 import { createState } from './state.ts';
 import { filesMade, nextCommand, releaseNotes, unseenNotes } from './summary.ts';
 import { survey } from './survey/survey.ts';
+import { TEMPLATE, writeTemplate } from './template.ts';
 
 export const init: Command = {
   name: 'init',
@@ -37,17 +38,27 @@ export const init: Command = {
       help: 'write a job that checks each change; also for a folder that has a Project',
     },
     offline: { help: 'fetch no remote charts and bases; their namespaces and registries are then missing' },
+    template: {
+      value: TEMPLATE,
+      excludes: ['ci', 'offline', 'accept-existing'],
+      help: 'guess nothing: write a commented deployment project with two teams and three tiers, and no key',
+    },
     ...ACCEPT_FLAGS,
   },
-  first: ['ci', 'accept-existing', 'accept-new', 'env'],
+  first: ['ci', 'template', 'accept-existing', 'accept-new', 'env'],
   run,
 };
 
 /**
  * Accepts findings if asked, creates the Project unless there is one, and writes the job of `--ci`. Without either flag, an existing
- * Project is an error.
+ * Project is an error. `--template` only copies files.
  */
 async function run(args: Args, io: Io): Promise<ExitCode> {
+  const template = args.text('template');
+  if (template !== undefined) {
+    io.out(`${writeTemplate(template, directoryOf(args)).join('\n')}\n`);
+    return 0;
+  }
   const ci = ciNamed(args.text('ci'));
   const isAccepting = args.has('accept-existing');
   if (isAccepting) await accept(args, io);

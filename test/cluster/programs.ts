@@ -51,6 +51,7 @@ const PROGRAMS = {
   kubectl: kubernetes('client', 'kubectl'),
   kwok: { go: { package: 'sigs.k8s.io/kwok/cmd/kwok', directory } },
   opa: { conda: 'opa=1.17.0', go: { package: 'github.com/open-policy-agent/opa@v1.22.2' } },
+  prometheus: { conda: 'prometheus=2.34.0' },
   regal: { conda: 'regal=0.39.0' },
   registry: { go: { package: 'github.com/google/go-containerregistry/cmd/registry@v0.20.6' } },
   'valkey-server': { conda: 'valkey-server=9.1.0' },
