@@ -10,6 +10,7 @@
 // `isBlocked` says whether a change goes no further until somebody acts. lru_cache.ts is a cache of limited size.
 
 export { isIndexComplete, SMALL_LEDGER, USUAL_LAG } from './context.ts';
+export { followKeys, type TrustedRecordKeys } from './keys.ts';
 export { openLruCache } from './lru_cache.ts';
 export { imageText, objectText, requesterText } from './names.ts';
 export { openChanges } from './open.ts';

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the query parameters that the overview pages and `/v1/reports/summary` share.
+// Reads the query parameters that the overview pages and the reports under `/v1/reports` share.
 import { visibleEnvironments } from '../records/index.ts';
 import { narrowed, notFound, numberIn, type Site, textIn, type Visit, withQuery } from '../site/index.ts';
+import type { FiguresOptions } from './figures/figures.ts';
 import { type Days, lastDays, type OverviewOptions } from './summary/options.ts';
 import { DEFAULT_DAYS } from './summary/summaries.ts';
 import type { LinkOptions } from './tables/cells.ts';
 
 export const SUMMARY_PATH = '/v1/reports/summary';
+export const FIGURES_PATH = '/v1/reports/figures';
 export const TABLES = [
   'environments',
   'trend',
@@ -20,6 +22,7 @@ export const TABLES = [
 export type TableName = (typeof TABLES)[number];
 
 const MOST_DAYS = 366;
+const [DEFAULT_WEEKS, MOST_WEEKS] = [12, 53];
 
 export interface OverviewRequest extends OverviewOptions, LinkOptions {
   /** The parameter `days`, if it was given. */
@@ -47,6 +50,13 @@ export function overviewRequestOf(site: Site, { visitor, query }: Visit, isHurri
     count,
     days: lastDays(now, count ?? DEFAULT_DAYS),
   };
+}
+
+/** Reads `environment`, `team` and `weeks`. @throws {UiError} as `overviewRequestOf` does */
+export function figuresOptionsOf(site: Site, visit: Visit): FiguresOptions {
+  const { environment, now } = overviewRequestOf(site, visit);
+  const weeks = numberIn(visit.query, 'weeks', { least: 1, most: MOST_WEEKS }) ?? DEFAULT_WEEKS;
+  return { scope: visit.visitor.scope, environment, team: textIn(visit.query, 'team'), weeks, now };
 }
 
 export const csvAddress = (

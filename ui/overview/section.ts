@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The routes of the web UI's overview: its three pages, `/v1/reports/summary` and `/v1/reports/history`. It also polls the health, so that open pages reload.
+// The routes of the web UI's overview: its four pages, and the summary, figures and history under `/v1/reports`. It also polls the health, so that open pages reload.
 import { ADDRESSES, type Section, type Site, type Visit } from '../site/index.ts';
-import { historyReply, summaryReply } from './api.ts';
+import { figuresReply, historyReply, summaryReply } from './api.ts';
 import { exceptionsPage } from './pages/exceptions.ts';
+import { figuresPage } from './pages/figures.ts';
 import { organisationPage } from './pages/organisation.ts';
 import { overviewPage } from './pages/overview.ts';
 import { OVERVIEW_STYLE } from './pages/style.ts';
-import { SUMMARY_PATH } from './request.ts';
+import { FIGURES_PATH, SUMMARY_PATH } from './request.ts';
 import { watchHealth } from './summary/health.ts';
 import { type Overviews, openOverviews } from './summary/summaries.ts';
 
@@ -19,6 +20,8 @@ export function overviewSection(site: Site, healthMs = HEALTH_MS): Section {
     [ADDRESSES.overview(), overviewPage],
     [ADDRESSES.organisation(), organisationPage],
     [ADDRESSES.exceptions(), exceptionsPage],
+    [ADDRESSES.figures(), (own: Site, _: Overviews, visit: Visit) => figuresPage(own, visit)],
+    [FIGURES_PATH, (own: Site, _: Overviews, visit: Visit) => figuresReply(own, visit)],
     [SUMMARY_PATH, summaryReply],
     ['/v1/reports/history', (own: Site, _: Overviews, visit: Visit) => historyReply(own, visit)],
   ] as const;

@@ -5,10 +5,12 @@ import type { LedgerRow } from '../../attest/ledger/reading/rows.ts';
 import { at, listAt, textAt } from '../../base/json/fields.ts';
 import { tryParseJsonBytes } from '../../base/json/parse.ts';
 import { APPROVAL_RULE } from '../../engine/approvals/approval.ts';
+import { teamOf as teamOfEnvironment } from '../../engine/config/environments.ts';
 import { DELIVERY_TYPES, environmentsIn, isAboutDelivery, setsIn } from '../../engine/record/delivery.ts';
 import { isDecisionType } from '../../engine/record/predicate.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
-import type { IndexedRecord, Sources } from '../site/index.ts';
+import type { IndexedRecord, Milestone, Sources } from '../site/index.ts';
+import { milestonesOf } from './milestones.ts';
 import { type FindTeam, firstNamespaceOf, type Groups, groupsOf, jobRepositoryOf } from './owners.ts';
 
 /** A record as the index stores it. `group` comes only from a repository; that of a requester can change, so `withGroup` adds it later. */
@@ -41,7 +43,7 @@ export const parseVerdict = (text: unknown): IndexedRecord['verdict'] => VERDICT
 export function recordColumnsOf(
   { number, payload }: Pick<LedgerRow, 'number' | 'payload'>,
   teamOf: FindTeam,
-): RecordColumns {
+): RecordColumns & { readonly milestones: readonly Milestone[] } {
   const statement = tryParseJsonBytes(payload);
   const predicate = at(statement, 'predicate');
   const predicateType = textAt(statement, 'predicateType') ?? '';
@@ -52,12 +54,15 @@ export function recordColumnsOf(
     ...field('id', textAt(predicate, 'id')),
     ...field('time', textAt(predicate, 'time')),
   };
-  if (isDecisionType(predicateType))
+  if (isDecisionType(predicateType)) {
+    const record: IndexedRecord = { ...common, kind: 'decision', ...ofDecision(predicate, teamOf) };
     return {
-      record: { ...common, kind: 'decision', ...ofDecision(predicate, teamOf) },
+      record,
       otherSets: [],
       exceptions: exceptionsIn(predicate),
+      milestones: milestonesOf(record, predicate),
     };
+  }
   const isDelivery = isAboutDelivery(predicateType);
   const [set, ...otherSets] = new Set(isDelivery ? setsIn(statement) : []);
   const [environment, ...others] = new Set(isDelivery ? environmentsIn(statement) : []);
@@ -73,7 +78,7 @@ export function recordColumnsOf(
     ...field('approval', isDelivery ? textAt(predicate, 'record', 'sha256') : undefined),
     ...NO_FINDINGS,
   };
-  return { record, otherSets, exceptions: [] };
+  return { record, otherSets, exceptions: [], milestones: milestonesOf(record, predicate) };
 }
 
 /** The columns of a statement that is not in the ledger. Its `entry` is -1, and its team is a namespace. */
@@ -91,6 +96,7 @@ export const withGroup = (record: IndexedRecord, groups: Groups): IndexedRecord 
 function ofDecision(predicate: unknown, teamOf: FindTeam) {
   const verdict = parseVerdict(at(predicate, 'verdict'));
   const application = textAt(predicate, 'scope', 'application');
+  const environment = textAt(predicate, 'scope', 'environment');
   const repository = jobRepositoryOf(predicate);
   const objects = listAt(predicate, 'set', 'objects').flatMap((object) => textAt(object, 'id') ?? []);
   const counted = at(predicate, 'set', 'counts', 'objects');
@@ -101,11 +107,11 @@ function ofDecision(predicate: unknown, teamOf: FindTeam) {
     ...field('phase', textAt(predicate, 'phase')),
     ...field('verdict', verdict),
     ...field('basis', textAt(predicate, 'basis')),
-    ...field('environment', textAt(predicate, 'scope', 'environment')),
+    ...field('environment', environment),
     ...field('application', application),
     ...field('project', repository?.project ?? application),
     ...field('group', repository?.group),
-    ...field('team', teamOf(predicate, objects)),
+    ...field('team', teamOfEnvironment({ name: environment ?? '' }) ?? teamOf(predicate, objects)),
     ...field('requester', textAt(predicate, 'requester', 'id')),
     ...field('set', textAt(predicate, 'set', 'digest', 'sha256')),
     ...field('approval', textAt(predicate, 'approval', 'sha256')),

@@ -5,7 +5,7 @@ import { type IndexFile, type IndexFormat, openIndexFile } from '../../attest/le
 import type { LedgerLocation } from '../../project/ledger/location.ts';
 
 /** Increase the version with every change to the tables or to their content. Each version has its own file, so versions can run side by side. */
-const VERSION = 2;
+const VERSION = 3;
 /** How long the web UI's thread waits for another writer. The follower tries again later. */
 const TIMEOUT_MS = 100;
 
@@ -14,7 +14,7 @@ const having = (column: string): string =>
 
 /**
  * `tag` has the rules and exceptions of each record, and the further sets of statements about delivery. `day` has the first and last entry of each day.
- * `hole` has the entries that could not be read. `tally` has the counts: see counts.ts.
+ * `hole` has the entries that could not be read. `tally` has the counts: see counts.ts. `milestone` serves the figures: see milestones.ts.
  */
 const SCHEMA = `
   CREATE TABLE state (ledger TEXT NOT NULL, indexed INTEGER NOT NULL, removals INTEGER NOT NULL) STRICT;
@@ -33,6 +33,7 @@ const SCHEMA = `
   CREATE INDEX by_allowed ON record (environment, coalesce(application, project, '')) WHERE phase = 'check' AND outcome = 'allow';
   CREATE TABLE tag (name TEXT, value TEXT, tagged INTEGER, PRIMARY KEY (name, value, tagged)) STRICT, WITHOUT ROWID;
   CREATE TABLE day (day INTEGER PRIMARY KEY, first INTEGER NOT NULL, last INTEGER NOT NULL) STRICT;
+  CREATE TABLE milestone (entry INTEGER PRIMARY KEY, at INTEGER NOT NULL, signer TEXT, list TEXT NOT NULL) STRICT;
   CREATE TABLE hole (first INTEGER PRIMARY KEY, until INTEGER NOT NULL, why TEXT NOT NULL) STRICT;
   CREATE TABLE tally (
     layer INTEGER, day INTEGER, environment TEXT, phase TEXT, project TEXT, repository_group TEXT, requester TEXT, team TEXT, rule TEXT,

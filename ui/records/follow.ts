@@ -16,7 +16,9 @@ import { firstChanged } from '../../attest/ledger/reading/changed.ts';
 import { openLedgerReader } from '../../attest/ledger/reading/reader.ts';
 import { isUnreadable, type LedgerRow, type RowReader } from '../../attest/ledger/reading/rows.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
+import type { SignedMilestones } from '../site/index.ts';
 import { type RecordColumns, recordColumnsOf } from './columns.ts';
+import { signerOf } from './milestones.ts';
 import type { FindTeam } from './owners.ts';
 import { addSlice, type Hole, holesOf, noteRemovals, removeRange, type Slice } from './store.ts';
 
@@ -115,20 +117,24 @@ async function readSlice(
   isRemoved: (entry: number) => boolean,
 ): Promise<Slice> {
   const records: RecordColumns[] = [];
+  const signed: SignedMilestones[] = [];
   const holes: Hole[] = [];
   const { found, why } = await rowsIn(pass.rows, first, until);
   for (let entry = first; entry < until; entry++) {
     if ((entry - first) % STEP === 0) await pause(pass);
     const row = found.get(entry);
     if (isRemoved(entry)) continue;
-    if (row !== undefined && !isUnreadable(row)) records.push(recordColumnsOf(row, pass.teamOf));
-    else {
+    if (row !== undefined && !isUnreadable(row)) {
+      const { milestones, ...columns } = recordColumnsOf(row, pass.teamOf);
+      records.push(columns);
+      if (milestones.length > 0) signed.push({ entry, signer: signerOf(row), milestones });
+    } else {
       const joined = holes.at(-1)?.until === entry ? holes.pop() : undefined;
       holes.push({ first: joined?.first ?? entry, until: entry + 1, why });
     }
   }
   await pause(pass);
-  return { first, until, records, holes };
+  return { first, until, records, signed, holes };
 }
 
 /** Reads rows, and says `why` any are missing. A lost archive does not stop the pass: rows from `firstHere` on are not archived. */

@@ -16,6 +16,7 @@ import { countDecisions } from './counts.ts';
 import { indexPath, openRecordsFile } from './file.ts';
 import { followLedger } from './follow.ts';
 import { lastAllowed, selectRecords } from './lists.ts';
+import { selectMilestones } from './milestones.ts';
 import { groupsOf, openTeams } from './owners.ts';
 import { holesOf } from './store.ts';
 
@@ -153,6 +154,7 @@ export async function openRecordIndex(sources: Sources): Promise<RecordIndex> {
     },
     lastAllowed: (environment) => read((from) => lastAllowed(from, groupsOf(sources), environment)),
     count: (filter, by) => read((from) => countDecisions(from, groupsOf(sources), filter, by)),
+    milestones: (page) => read((from) => selectMilestones(from, page)),
     row: async (entry) => (await (await sources.rows()).entries(entry, entry + 1))[0],
     close: async () => {
       if (stop.signal.aborted) return;

@@ -5,9 +5,11 @@
 import type { IndexFile, IndexPosition } from '../../attest/ledger/indexes/file.ts';
 import { changeAt } from '../../attest/ledger/indexes/follow.ts';
 import { inTransaction } from '../../base/sqlite/transaction.ts';
+import type { SignedMilestones } from '../site/index.ts';
 import type { RecordColumns } from './columns.ts';
 import { firedRulesOf, tally } from './counts.ts';
 import { dayOf } from './days.ts';
+import { insertMilestones } from './milestones.ts';
 import { columnsIn, millisecondsOf, rowValuesOf } from './stored.ts';
 
 /** Entries from `first` up to but not including `until` that could not be read. */
@@ -22,6 +24,7 @@ export interface Slice {
   readonly first: number;
   readonly until: number;
   readonly records: readonly RecordColumns[];
+  readonly signed: readonly SignedMilestones[];
   readonly holes: readonly Hole[];
 }
 
@@ -31,10 +34,11 @@ export const holesOf = ({ sql }: IndexFile): readonly Hole[] =>
     .map(({ first, until, why }) => ({ first: Number(first), until: Number(until), why: String(why) }));
 
 /** Adds the next entries, or entries that were a hole. Call it within a transaction. */
-export function addSlice(file: IndexFile, { first, until, records, holes }: Slice): void {
+export function addSlice(file: IndexFile, { first, until, records, signed, holes }: Slice): void {
   const added = records.filter((columns) => insert(file, columns));
   tally(file, added, 1);
   markLatest(file, added);
+  for (const one of signed) insertMilestones(file, one);
   file.sql('DELETE FROM hole WHERE first >= ? AND until <= ?').run(first, until);
   for (const hole of holes)
     file.sql('INSERT OR REPLACE INTO hole VALUES (?, ?, ?)').run(hole.first, hole.until, hole.why);
@@ -49,6 +53,7 @@ export const removeRange = (file: IndexFile, first: number, until: number): void
       .map(columnsIn);
     for (const tag of removed.flatMap(tagsOf))
       file.sql('DELETE FROM tag WHERE name = ? AND value = ? AND tagged = ?').run(...tag);
+    file.sql('DELETE FROM milestone WHERE entry >= ? AND entry < ?').run(first, until);
     tally(file, removed, -1);
     markLatest(file, removed);
   });

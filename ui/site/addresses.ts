@@ -45,6 +45,7 @@ export const ADDRESSES = {
   overview: (query?: Query) => withQuery('/ui', query),
   organisation: (query?: Query) => withQuery('/ui/organisation', query),
   exceptions: (query?: Query) => withQuery('/ui/exceptions', query),
+  figures: (query?: Query) => withQuery('/ui/figures', query),
   deployments: (environment?: string) =>
     environment === undefined ? '/ui/deployments' : `/ui/deployments/${encoded(environment)}`,
   /** The page of a change. `id` is the digest of its set, or at least its first 12 digits. */

@@ -9,6 +9,7 @@ export { ADDRESSES, type DecisionsQuery, type SiteAddress, withQuery } from './a
 export type { Change, ChangeDetail, ChangeStep, Changes, Stage } from './changes.ts';
 export { notFound, UI_STATUS, UiError, type UiErrorCode } from './error.ts';
 export type { HealthCheck, PublishedSet, RequestContent, ServerLink } from './link.ts';
+export type { CheckMilestone, Milestone, SignedMilestones, StartMilestone } from './milestones.ts';
 export type { ApprovalState, GivenApproval, People, RoleState } from './people.ts';
 export { choiceIn, digestIn, numberIn, refuseUnknown, textIn, timeIn } from './query.ts';
 export type {

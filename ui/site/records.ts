@@ -2,6 +2,7 @@
 // The interface of the ledger's index, from which all lists and counts of the web UI come. ui/records implements it.
 import type { LedgerRow } from '../../attest/ledger/reading/rows.ts';
 import type { Verdict } from '../../engine/evaluate/decide/decision.ts';
+import type { SignedMilestones } from './milestones.ts';
 import type { Scope } from './visitor.ts';
 
 /** The columns of one record. They are read from its statement; the signature is verified on the record's own page. */
@@ -25,7 +26,7 @@ export interface IndexedRecord {
   readonly project?: string;
   /** The group or owner of that repository, or else the first group of the requester among the Project's people. */
   readonly group?: string;
-  /** The team label of the objects in the stored inputs, or else their namespace. */
+  /** The team of the environment, or else the team label of the objects in the stored inputs, or else their namespace. */
   readonly team?: string;
   readonly requester?: string;
   /** SHA-256 (hex) of the set of objects. */
@@ -136,6 +137,12 @@ export interface RecordIndex {
   lastAllowed(environment: string): readonly IndexedRecord[];
   /** Keys that a decision does not have, such as a project, are absent from `keys`. */
   count(filter: CountFilter, by: readonly CountKey[]): readonly DecisionCount[];
+  /** Up to `limit` entries above `after` that have a milestone at the time `from` or later, the oldest first. */
+  milestones(page: {
+    readonly from: number;
+    readonly after: number;
+    readonly limit: number;
+  }): readonly SignedMilestones[];
   /** The stored row with its statement; undefined if retention has removed it. Rejects with {AttestError} LEDGER_* */
   row(entry: number): Promise<LedgerRow | undefined>;
   close(): Promise<void>;

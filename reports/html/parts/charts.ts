@@ -30,10 +30,9 @@ const short = (count: number): string =>
 export function barsPart(periods: readonly Period[], description: string): Html {
   const [up, down] = [most(periods.map((one) => one.denials)), most(periods.map((one) => one.waivers))];
   const scale = HEIGHT / Math.max(LEAST_RANGE, up + down);
-  // `base` is the y of the zero line, and `bottom` the y of the labels. Only every n-th period gets a label, counted from the newest.
+  // `base` is the y of the zero line, and `bottom` the y of the labels.
   const base = TEXT + Math.round(up * scale);
   const bottom = base + Math.round(down * scale) + 2 * TEXT;
-  const every = Math.ceil(periods.length / LABELS);
   const bars = periods.map(({ label, denials, waivers }, index) => {
     const at = (share: number): string => percent((index + share) / periods.length);
     const bar = (kind: string, count: number, isUp: boolean): Part => {
@@ -41,11 +40,51 @@ export function barsPart(periods: readonly Period[], description: string): Html 
       const height = Math.max(2, Math.round(count * scale));
       return html`<rect class="${kind}" x="${at(0.25)}" width="${percent(0.5 / periods.length)}" y="${isUp ? base - height : base}" height="${height}"/><text x="${at(0.5)}" y="${isUp ? base - height - 5 : base + height + 13}">${short(count)}</text>`;
     };
-    const name = html`<text class="axis" x="${at(0.5)}" y="${bottom}">${label}</text>`;
-    const isNamed = (periods.length - 1 - index) % every === 0;
-    return [bar('denials', denials, true), bar('waivers', waivers, false), isNamed ? name : undefined];
+    return [
+      bar('denials', denials, true),
+      bar('waivers', waivers, false),
+      axisPart(label, index, periods.length, bottom),
+    ];
   });
   return html`<svg class="chart" height="${bottom + 6}" role="img" aria-label="${description}"><defs><pattern id="hatch" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M1 0v5"/></pattern></defs>${bars}<line x1="0" x2="100%" y1="${base}" y2="${base}"/></svg>`;
+}
+
+/** The label below a bar. Only every n-th period gets one, counted from the newest. */
+const axisPart = (label: string, index: number, count: number, y: number): Part =>
+  (count - 1 - index) % Math.ceil(count / LABELS) === 0
+    ? html`<text class="axis" x="${percent((index + 0.5) / count)}" y="${y}">${label}</text>`
+    : undefined;
+
+/** With more bars than this, only the highest has room for its value. */
+const MOST_VALUES = 13;
+const SERIES_HEIGHT = 84;
+
+/**
+ * One value for each period, as bars from zero. A period without a value stays empty, unlike one with 0. Show the same as a table too.
+ * @param description what the chart shows, for screen readers
+ */
+export function seriesPart(
+  periods: readonly { readonly label: string; readonly value: number | undefined }[],
+  text: (value: number) => string,
+  description: string,
+): Html {
+  const top = most(periods.map(({ value = 0 }) => value));
+  const highest = periods.findLastIndex(({ value }) => value === top);
+  const base = TEXT + (top === 0 ? 0 : SERIES_HEIGHT);
+  const bars = periods.map(({ label, value }, index) => {
+    const at = (share: number): string => percent((index + share) / periods.length);
+    const height = value ? Math.max(2, Math.round((SERIES_HEIGHT * value) / top)) : 0;
+    return [
+      value === undefined || value === 0
+        ? undefined
+        : html`<rect class="series" x="${at(0.2)}" width="${percent(0.6 / periods.length)}" y="${base - height}" height="${height}"><title>${label}: ${text(value)}</title></rect>`,
+      value === undefined || (periods.length > MOST_VALUES && index !== highest)
+        ? undefined
+        : html`<text class="${value === 0 ? 'axis' : 'value'}" x="${at(0.5)}" y="${base - height - 5}">${text(value)}</text>`,
+      axisPart(label, index, periods.length, base + TEXT),
+    ];
+  });
+  return html`<svg class="chart" height="${base + TEXT + 6}" role="img" aria-label="${description}">${bars}<line x1="0" x2="100%" y1="${base}" y2="${base}"/></svg>`;
 }
 
 const most = (counts: readonly number[]): number => Math.max(0, ...counts);

@@ -8,7 +8,7 @@ export { type Html, html, type Part } from '../html.ts';
 export { type Mark, mark, severityMark } from '../marks.ts';
 export { facts, fold, section } from '../page.ts';
 export { capitalised, plural } from '../report/words.ts';
-export { barsPart, meterPart, sparkPart } from './charts.ts';
+export { barsPart, meterPart, seriesPart, sparkPart } from './charts.ts';
 export { type DiffLine, diffLinesPart } from './diff.ts';
 export {
   areaField,

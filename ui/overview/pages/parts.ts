@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// HTML fragments that the three overview pages share: applications, projects and exceptions.
+// HTML fragments that the overview pages share: applications, figures, projects and exceptions.
 import {
   type Html,
   html,
@@ -17,13 +17,14 @@ import type { LinkOptions } from '../tables/cells.ts';
 
 const PAGE = 50;
 
-/** The links between the three pages. */
+/** The links between the pages. */
 export function viewsPart(
-  current: 'overview' | 'organisation' | 'exceptions',
+  current: 'overview' | 'figures' | 'organisation' | 'exceptions',
   { environment }: LinkOptions,
 ): Html {
   const views = [
     ['overview', 'Applications'],
+    ['figures', 'Figures'],
     ['organisation', 'Projects'],
     ['exceptions', 'Exceptions'],
   ] as const;
@@ -41,7 +42,7 @@ export const narrowedPart = ({ environment }: LinkOptions, whole: string): Part 
     ? undefined
     : html`Only ${environment}. <a href="${whole}">Show all environments</a>`;
 
-export const incompletePart = ({ incomplete }: Overview): Part =>
+export const incompletePart = ({ incomplete }: Pick<Overview, 'incomplete'>): Part =>
   incomplete.map((text) => html` ${mark('error', html`<span>${text}</span>`)}`);
 
 export const sheetPart = (table: Table, csv: string): Html =>

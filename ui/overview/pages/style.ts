@@ -7,6 +7,8 @@ export const OVERVIEW_STYLE = `
 .ov-line { max-width: none; padding-block: .5625rem; border-top: 1px solid var(--hair); } .ov-line summary { padding-block: 0; } .ov-line summary .mark, #health summary .mark { font-size: inherit; white-space: normal; } .ov-line .ov-sheet { padding-block: 1rem; }
 .ov-legend { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; max-width: none; margin-bottom: .75rem; font-size: .875rem; }
 .ov-trend summary { color: var(--pen); font-size: .875rem; } .ov-trend .sheet { max-width: 32rem; }
+.ov-filter { padding-block: 1.25rem; }
+.ov-figure { position: relative; } .ov-figure .csv { position: absolute; right: 0; bottom: 0; margin: 0; padding-block: .5625rem; } .ov-figure details[open] + .csv { position: static; }
 .ov-more { display: block; margin-top: .375rem; }
 .ov-sort { display: flex; flex-wrap: wrap; align-items: baseline; gap: .5rem 2.5rem; margin-bottom: 1.5rem; font-size: .875rem; } .ov-sort b { font-size: .8125rem; font-weight: 600; } .ov-sort .tabs ul { gap: 0 .875rem; }
 .ov-sheet .sheet td:not(.figure) > div { min-width: 0; } .ov-sheet .sheet td { overflow-wrap: break-word; } .ov-sheet .sheet td code { overflow-wrap: anywhere; }

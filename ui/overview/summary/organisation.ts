@@ -54,7 +54,7 @@ export function ownerRowsOf(
 }
 
 /** Orders owners by name. The row without a name comes last. */
-export const byName = ({ name: a }: OwnerRow, { name: b }: OwnerRow): number =>
+export const byName = ({ name: a }: Pick<OwnerRow, 'name'>, { name: b }: Pick<OwnerRow, 'name'>): number =>
   a === undefined || b === undefined ? Number(a === undefined) - Number(b === undefined) : bytewise(a, b);
 
 /** Leaves out the rule for missing approvals. A change that other rules deny usually fails it too, so it would top every list. */
