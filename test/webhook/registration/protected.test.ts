@@ -38,6 +38,14 @@ describe('the webhook configuration', () => {
     ]);
   });
 
+  it('sends the deletions and all kinds of an environment with freezes, but not its syncs', () => {
+    const freezes = [{ reason: 'sale', start: '2027-12-20T00:00' }];
+    const frozen: Environment = { ...PRODUCTION, require: ['policy'], freezes };
+    const sent = (environment: Environment) =>
+      configured([environment]).further.map(({ name, selector, rules }) => ({ name, selector, rules }));
+    expect(sent(frozen)).toEqual(sent(PRODUCTION).slice(0, 1));
+  });
+
   it('is printed as it is registered', () => {
     const configuration = configured([{ ...PRODUCTION, clusterScoped: true }]);
     const registered = webhooksOf(configuration, 'ca').map(
