@@ -93,7 +93,15 @@ async function evaluate(inputs: ReadSources, context: CheckContext): Promise<Dec
     ...(await standingOf(context)),
   };
   const facts = await factsOf(documents, context);
-  const change = { phase: 'check', operation: 'CREATE', documents, sources, unchecked, ...facts } as const;
+  const change = {
+    phase: 'check',
+    operation: 'CREATE',
+    documents,
+    sources,
+    unchecked,
+    process: { isUnsigned: true },
+    ...facts,
+  } as const;
   const time = host.now();
   const isRequired = environment?.implicitDeletes === 'deny';
   const chosen =

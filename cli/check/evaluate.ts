@@ -159,7 +159,11 @@ async function evaluateWith(
   const people = needsStatements
     ? await (await import('./people.ts')).gatherCheckStatements({ args, io, found, environment, key, tokens })
     : undefined;
-  const facts = { ...tokens, ...people?.change };
+  const facts = {
+    ...tokens,
+    ...people?.change,
+    ...(key === undefined && { process: { isUnsigned: true as const } }),
+  };
   const trust = await trustDigestFor(found?.project, { claims, ...tokens, people });
 
   const rules = {

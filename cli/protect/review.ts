@@ -2,7 +2,7 @@
 // Examines a protected environment before `protect` writes it: refuses settings under which nothing could be approved, and warns of surprises.
 import { parseSshKey } from '../../attest/ssh/index.ts';
 import { plural, quotedList } from '../../base/text.ts';
-import { assignRoles } from '../../engine/approvals/approval.ts';
+import { assignRoles } from '../../engine/approvals/roles.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
 import { unrecognisedApprovers } from '../../engine/config/job_users.ts';
 import { hasDynamicNamespaces, needsCluster, takenFrom } from '../../engine/config/namespaces.ts';

@@ -31,7 +31,8 @@ export interface StatementsInForce {
   readonly unverified: readonly string[];
 }
 
-export interface StatementContext extends Pick<ApprovalContext, 'policiesDigest' | 'loadedMs'> {
+export interface StatementContext
+  extends Pick<ApprovalContext, 'policiesDigest' | 'loadedMs' | 'hindrances'> {
   readonly environment: string | undefined;
   readonly change: Change;
   readonly setDigest: string;

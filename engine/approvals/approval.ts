@@ -10,6 +10,7 @@ import type { Finding } from '../evaluate/decide/finding.ts';
 import { readListing } from '../record/listing.ts';
 import type { ObjectSet } from '../record/set.ts';
 import type { ImportOrigin } from './imported.ts';
+import { canLiftFreezes, chooseLifts, type Hindrances, type RoleLift } from './lifts.ts';
 import { type ApprovedOutline, differenceFrom } from './outline.ts';
 import {
   REJECTED_RULE,
@@ -89,13 +90,17 @@ export type Exclusion =
   | 'not-yet'
   | 'role'
   | 'imported'
+  | 'before-freeze'
   | 'counted';
 
 /** The result of counting, as a record has it. `got` has one valid approval a person, with the approval's id as `digest`. */
 export interface ApprovalCount {
+  /** The roles without `lifts`, and those that lift something for this set. */
   readonly required: readonly { readonly role: string; readonly count: number }[];
   readonly got: readonly (Pick<Approval, 'person' | 'role' | 'how'> & { readonly digest: string })[];
   readonly excluded: readonly { readonly person: string; readonly why: Exclusion }[];
+  /** What the roles with `lifts` have lifted. Absent if they have lifted nothing. */
+  readonly lifts?: readonly RoleLift[];
 }
 
 /** The objects, environment, time and people that approvals are counted for. */
@@ -110,6 +115,8 @@ export interface ApprovalContext {
   readonly policiesDigest?: string | undefined;
   /** On a server: when it loaded its Project and policies, as Unix time in milliseconds. */
   readonly loadedMs?: number | undefined;
+  /** In an evaluation: what needs a lift. `got` then has a role with `lifts` only if it lifts something, and otherwise every such role. */
+  readonly hindrances?: Hindrances | undefined;
 }
 
 /** An `ApprovalContext` that needs only the name of the requester. */
@@ -145,13 +152,23 @@ export function countApprovals(requirement: ApprovalRequirement, context: Approv
     // Expired approvals of other sets are not reported: every folder collects them over time.
     else if (why !== 'set' || !isExpired(approval, context)) excluded.push({ person: approval.person, why });
   }
-  const distinct = underOneName(eligible);
-  const chosen = assignRoles(distinct, requirement.rules);
+  const { rules } = requirement;
+  const { hindrances } = context;
+  const named = underOneName(eligible);
+  const { lifts, usable: distinct, chosen } = chooseLifts(named, rules, hindrances);
+  const isRequired = ({ role, lifts: liftable }: ApprovalRule): boolean =>
+    liftable === undefined || lifts.some((one) => one.role === role);
+  const isTooEarly = (one: Approval): boolean =>
+    rules.some(({ role, lifts: liftable }) => role === one.role && liftable?.includes('freezes')) &&
+    !canLiftFreezes(one, hindrances?.freezes ?? []);
+  // The approvals in a role that lifts nothing are left out, so that the record does not rest on them.
+  const idle = named.filter((one) => !distinct.includes(one));
+  for (const { person } of idle.filter(isTooEarly)) excluded.push({ person, why: 'before-freeze' });
   // `left`: people beyond the required number, who are listed once too. `twice`: further approvals of people who already count.
   const left = distinct.filter(({ person }) => !chosen.some((one) => one.person === person));
-  const twice = eligible.filter((one) => !chosen.includes(one) && !left.includes(one));
+  const twice = eligible.filter((one) => ![chosen, left, idle].some((list) => list.includes(one)));
   return {
-    required: requirement.rules.map(({ role, count }) => ({ role, count })),
+    required: rules.filter(isRequired).map(({ role, count }) => ({ role, count })),
     got: [...chosen, ...left.filter(isFirst)]
       .sort((a, b) => bytewise(a.person, b.person))
       .map(({ id, person, role, how }) => ({ digest: id, person, role, how })),
@@ -159,6 +176,7 @@ export function countApprovals(requirement: ApprovalRequirement, context: Approv
       0,
       MAX_EXCLUDED,
     ),
+    ...(lifts.length > 0 && { lifts }),
   };
 }
 
@@ -256,38 +274,6 @@ function isServerBehind(requirement: ApprovalRequirement, context: ApprovalConte
 const rulesFor = (approval: Approval, { rules, people }: ApprovalRequirement): readonly ApprovalRule[] =>
   rules.filter(({ role, from }) => role === approval.role && isSignerAmong(approval, people, from));
 
-/**
- * Chooses approvals so that as many required slots as possible are filled and each person fills only one. A person with two roles gets the
- * role that the other people leave open (bipartite matching with augmenting paths).
- */
-export function assignRoles<T extends Pick<Approval, 'person' | 'role'>>(
-  eligible: readonly T[],
-  rules: readonly ApprovalRule[],
-): readonly T[] {
-  const slots = rules.flatMap(({ role, count }) => Array.from({ length: count }, () => role));
-  const people = [...new Set(eligible.map(({ person }) => person))];
-  const holder = new Map<number, string>();
-  const fills = (person: string, slot: number): boolean =>
-    eligible.some((one) => one.person === person && one.role === slots[slot]);
-  const seat = (person: string, seen: Set<number>): boolean => {
-    for (const slot of slots.keys()) {
-      if (seen.has(slot) || !fills(person, slot)) continue;
-      seen.add(slot);
-      const before = holder.get(slot);
-      if (before === undefined || seat(before, seen)) {
-        holder.set(slot, person);
-        return true;
-      }
-    }
-    return false;
-  };
-  for (const person of people) seat(person, new Set());
-  return [...holder].flatMap(([slot, person]) => {
-    const found = eligible.find((one) => one.person === person && one.role === slots[slot]);
-    return found === undefined ? [] : [found];
-  });
-}
-
 /** The name in the field `rule` of findings about missing approvals. Such names are unrelated to the environment's approval rules. */
 export const APPROVAL_RULE = 'approval.missing';
 /** The rule of findings about an unproved requester, who could be the same person as the approver. */
@@ -308,6 +294,7 @@ export const EXCLUSION_PHRASES = {
   'not-yet': 'gave an approval that is dated in the future',
   role: 'does not have the role',
   imported: 'approved in a forge, which this rule does not accept',
+  'before-freeze': 'approved before a freeze without an end began',
   counted: 'is counted only once',
 } as const satisfies Record<Exclusion, string>;
 
@@ -349,8 +336,10 @@ export function approvalFindings(
     const advice = isServerBehind(requirement, context) ? outOfDate(usual) : usual;
     return [finding(APPROVAL_RULE, advice.message, advice.remedy)];
   });
+  // Nobody has to approve if the only roles are those with `lifts`, and none of them lifts anything.
   const isKnown =
-    requester !== undefined && (requester.trust === 'verified' || requirement.requester === 'asserted');
+    (count.required.length === 0 && requirement.rules.length > 0) ||
+    (requester !== undefined && (requester.trust === 'verified' || requirement.requester === 'asserted'));
   const listed = requirement.rejections && context.set && readListing(context.set.listing);
   const rejected = rejectionsOfSet(requirement, setDigest, listed).map((one) =>
     finding(REJECTED_RULE, rejectedText(one, `sha256:${setDigest}`), rejectionRemedy(one)),

@@ -10,6 +10,7 @@
 // Applying them to an evaluation, as plain values:
 // - apply.ts combines approval.ts, rejection.ts, waiver.ts, break_glass.ts and lock.ts.
 //   - approval.ts counts approvals by person, and says why one is excluded. rejection.ts finds and words the rejections of a set.
+//   - roles.ts gives each person one role. lifts.ts finds the roles that lift a promotion or a freeze.
 //   - outline.ts explains why an approval and a check have different sets although their objects are the same.
 //   - waiver.ts says which findings a waiver excuses, and how long it may last for each severity.
 //   - break_glass.ts finds the emergency override in force. lock.ts checks images against release locks.
@@ -30,6 +31,7 @@ export {
 export { activeBreakGlass, environmentDigest, namesUsers, onlyForText } from './break_glass.ts';
 export { type GatheredStatements, gather } from './gather.ts';
 export { authorsOf, forgeChangeId, type ImportOrigin } from './imported.ts';
+export { canLiftFreezes, requiredRules } from './lifts.ts';
 export { imageName, type LockEntry, lockFindings, type ReleaseLock } from './lock.ts';
 export { missingSignatures, ordersIn, REINSTATE_MOST_MS, reinstateRules, signersOf } from './orders.ts';
 export {

@@ -6,7 +6,8 @@
 import { type ApprovalRule, DEFAULT_REINSTATE_QUORUM, type Person } from '../config/people.ts';
 import { type Environment, startSeconds } from '../config/project.ts';
 import type { Order } from '../delivery/bundle/set.ts';
-import { assignRoles } from './approval.ts';
+import { requiredRules } from './lifts.ts';
+import { assignRoles } from './roles.ts';
 import { type AnySignedStatement, revocationTimes, type SignedOf } from './signed.ts';
 import { isSignerAmong, type Signer, underOneName } from './signers.ts';
 
@@ -44,7 +45,8 @@ const endOf = ({ statement: { predicate } }: Reinstatement | SignedOf<'rollback'
   Math.min(Date.parse(predicate.until), Date.parse(predicate.time) + mostMs);
 
 /** The rules for who must sign a reinstatement: the environment's `reinstate`, or else its approval rules. Without any, nobody can sign. */
-export function reinstateRules({ reinstate, approvals = [] }: Environment): readonly ApprovalRule[] {
+export function reinstateRules({ reinstate, approvals: all }: Environment): readonly ApprovalRule[] {
+  const approvals = requiredRules(all);
   if (reinstate !== undefined)
     return [{ role: 'reinstate', count: reinstate.quorum ?? DEFAULT_REINSTATE_QUORUM, from: reinstate.from }];
   if (approvals.length > 1) return approvals;

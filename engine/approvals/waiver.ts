@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto';
 import { DAY_MS } from '../../base/units.ts';
 import { type Finding, objectId, SEVERITIES, type Severity } from '../evaluate/decide/finding.ts';
+import { isProcessRule } from '../process/rules.ts';
 
 /** A waiver that one person requested and another approved, as plain values. */
 export interface Waiver {
@@ -35,7 +36,8 @@ const DEFAULT_LONGEST_DAYS = { critical: 7, high: 30, medium: 90, low: 180 } as 
 /** Rules about required signatures, required records and environments. A waiver for one of them would be an exception from every rule. */
 const UNWAIVABLE = /^(?:approval|lock|statement|environment|break-glass|delivery)\./;
 
-export const isWaivable = (rule: string): boolean => !UNWAIVABLE.test(rule);
+/** The findings about the process have their own exception: a role with `lifts`. */
+export const isWaivable = (rule: string): boolean => !UNWAIVABLE.test(rule) && !isProcessRule(rule);
 
 /** The subject of a waiver: SHA-256 of its rule, object and environment as one line. */
 export const scopeDigest = ({

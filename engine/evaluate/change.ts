@@ -8,6 +8,7 @@ import type { Delivery } from '../delivery/outcome.ts';
 import type { InventoryUsed } from '../inventory/inventory.ts';
 import type { Document, JsonObject, JsonValue, Source } from '../manifest/index.ts';
 import type { Claims } from '../policy/input.ts';
+import type { ProcessFacts, ProcessOutcome } from '../process/state.ts';
 import type { SetHeading } from '../record/listing.ts';
 import type { RecordedProof, TrustLevel, Unrepeatable } from '../record/predicate.ts';
 import type { Purpose } from '../record/purpose.ts';
@@ -56,6 +57,8 @@ export interface Change {
   readonly delivery?: Delivery;
   /** In a check: the requester and the authors of the set. An admission uses `requester` instead. */
   readonly asked?: ChangeOrigin;
+  /** The soaks and metrics of a checked set. Without them, an environment with `promotion` denies every image. */
+  readonly process?: ProcessFacts;
   /** The verified attestations of the images. Absent if the environment does not look for attestations. */
   readonly claims?: Claims;
   /**
@@ -128,6 +131,8 @@ export interface Evaluation {
   readonly asked?: ChangeOrigin;
   /** How approvals were counted. Absent if the environment requires none. */
   readonly approvalRule?: ApprovalCount;
+  /** For a check in an environment with `promotion` or `freezes`: how they stood, and what was lifted. */
+  readonly process?: ProcessOutcome;
   /** For a check in an environment with approvals or protection: the digests that tie it to that environment. */
   readonly binding?: RecordedBinding;
   /** SHA-256 (hex) of the statement of the allow that this evaluation revokes. */

@@ -2,14 +2,16 @@
 // The evaluator: it selects the environment of a change, evaluates each object, applies the signed statements, and makes the Decision. The
 // command line, the webhook, audits and replays all go through `review`.
 import { hash } from 'node:crypto';
+import { parseJson } from '../../base/json/parse.ts';
 import { type PreparedStatements, prepareStatements } from '../approvals/apply.ts';
 import { digestOfAll } from '../config/binding.ts';
 import { environmentOfNamespace, needsCluster } from '../config/namespaces.ts';
 import type { Project } from '../config/project.ts';
 import { EngineError } from '../error.ts';
 import { withInventory } from '../inventory/index.ts';
-import { type Document, distinctImages, locate, type Source } from '../manifest/index.ts';
+import { type Document, distinctImages, type JsonObject, locate, type Source } from '../manifest/index.ts';
 import type { RuleInputOptions } from '../policy/input.ts';
+import { type ProcessState, processStateOf } from '../process/state.ts';
 import { canonicalText } from '../record/canonical.ts';
 import { inputDigest } from '../record/inputs.ts';
 import { reduceSecret } from '../record/secret.ts';
@@ -26,6 +28,7 @@ import { uncheckedFindings } from './decide/parts.ts';
 import { reviewDeletes } from './deletes.ts';
 import { type ReviewedObject, reviewObject } from './object.ts';
 import { oldOf, redactorFor } from './previous.ts';
+import { hindrancesOf, processFindings, processOutcome } from './process.ts';
 import {
   codesOf,
   type EnvironmentRules,
@@ -125,7 +128,8 @@ function reviewWith(
   { time, id, onProgress }: ReviewFacts,
   unmapped: Omit<Finding, 'object'> | undefined,
 ): Evaluation {
-  const context = contextOf(rules, change, time);
+  const state = processStateOf(rules.process, change, time);
+  const context = contextOf(rules, change, time, state);
   const inputOptions = inputOptionsOf(change, context);
   const addLocations = findingLocator(change);
   const intern = internLists();
@@ -141,6 +145,7 @@ function reviewWith(
   };
   const statements = prepareStatements(rules.standing, {
     ...at,
+    hindrances: hindrancesOf(state, change),
     ...(binding && { policiesDigest: digestOfAll(binding.policies), loadedMs: rules.loadedMs }),
   });
   const withSet = reviewSet(rules, change.documents, inputOptions, time);
@@ -162,6 +167,14 @@ function reviewWith(
     set: listed ?? setOf(change),
     statements,
     unmapped,
+    state,
+    ofProcess: processFindings(rules.process, {
+      change,
+      state,
+      time,
+      count: statements.approvalRule,
+      addLocations,
+    }),
   });
 }
 
@@ -184,16 +197,18 @@ interface ReviewResults {
   readonly codes: readonly string[];
   readonly set: ObjectSet;
   readonly statements: PreparedStatements;
+  readonly state: ProcessState;
+  readonly ofProcess: readonly Finding[];
   readonly unmapped: Omit<Finding, 'object'> | undefined;
 }
 
 /** Hides the values of Secrets in the findings, computes the verdict (`decide`), and adds the facts that the record needs. */
 function evaluationOf(rules: EnvironmentRules, change: Change, results: ReviewResults): Evaluation {
-  const { time, id, context, reviewed, codes, set, statements, unmapped } = results;
+  const { time, id, context, reviewed, codes, set, statements, unmapped, state, ofProcess } = results;
   const found = reviewed.flatMap(({ findings }) => findings);
   const redacted = rules.isMasked || found.length === 0 ? found : found.map(redactorFor(change));
   // `settle` adds missing approvals, and applies waivers and break-glass.
-  const settled = statements.settle(redacted);
+  const settled = statements.settle(ofProcess.length === 0 ? redacted : [...redacted, ...ofProcess]);
   const decision = decide({
     id,
     phase: change.phase,
@@ -229,11 +244,13 @@ function evaluationOf(rules: EnvironmentRules, change: Change, results: ReviewRe
       rules.binding && {
         binding: recordedBinding(rules.binding, statements.approvalRule, asked?.requester),
       }),
+    ...(change.phase === 'check' &&
+      rules.process && { process: processOutcome(state, statements.approvalRule, decision.findings) }),
     ...boundsOf(rules.environment, decision, { time, endsAt }),
     ...(hasEnforcement && marksMilder(rules, change.phase) && { enforce: generalEnforcement(rules, time) }),
     ...(existing.length > 0 && { existing }),
     ...(rules.storesInputs && {
-      storedInputs: () => writeStoredInputs({ change, rules, decision, unmapped }),
+      storedInputs: () => writeStoredInputs({ change, rules, decision, unmapped, freezes: state.freezes }),
     }),
   };
 }
@@ -262,10 +279,17 @@ function boundsOf(
   };
 }
 
-/** `input.context` as JSON text: the sender, the time, the environment and the tokens. Rego sees no other clock. */
-function contextOf(rules: EnvironmentRules, { actor, oidc }: Change, time: Date): string {
+/** `input.context` as JSON text: the sender, the time, the environment, its process and the tokens. Rego sees no other clock. */
+function contextOf(
+  rules: EnvironmentRules,
+  { actor, oidc }: Change,
+  time: Date,
+  state: ProcessState,
+): string {
   const { environment } = rules;
+  const process: JsonObject = rules.process === undefined ? {} : parseJson(JSON.stringify(state));
   return canonicalText({
+    ...process,
     ...(actor === undefined ? {} : { actor }),
     time: time.toISOString(),
     ...(oidc === undefined ? {} : { oidc }),

@@ -9,6 +9,7 @@ import type { InventorySettings } from '../config/sections.ts';
 import { type DeclaredActors, declaredActorsOf } from '../delivery/actor/index.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import type { Policy } from '../policy/policy.ts';
+import type { ProcessRules } from '../process/state.ts';
 import type { ObjectSchema } from '../schema/index.ts';
 import type { EnvironmentBinding } from './binding.ts';
 import type { Phase } from './decide/decision.ts';
@@ -59,6 +60,8 @@ export interface EnvironmentRules {
   /** The severity from which denials of rules block. Absent: all of them block. */
   readonly failOn?: Severity;
   readonly environment?: EvaluatedEnvironment;
+  /** Absent if the environment has neither `promotion` nor `freezes`. */
+  readonly process?: ProcessRules;
   readonly projectDigest?: string;
   /** What checks and approvals are bound to. Absent: the whole Project. */
   readonly binding?: EnvironmentBinding;
@@ -122,6 +125,7 @@ export function unionOf(
   const {
     environment: _none,
     standing: _own,
+    process: _process,
     binding: _binding,
     trustDigest: _trustDigest,
     failOn: _limit,

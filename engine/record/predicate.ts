@@ -12,6 +12,7 @@ import { EngineError } from '../error.ts';
 import type { Operation, Phase, Verdict } from '../evaluate/decide/decision.ts';
 import type { Enforcement } from '../evaluate/decide/enforcement.ts';
 import type { ExemptionUsed, FindingResult, Severity } from '../evaluate/decide/finding.ts';
+import type { RecordedProcess } from '../process/recorded.ts';
 import { validate } from './decision.validate.js';
 import { validate as validateLarge } from './large.validate.js';
 import {
@@ -184,6 +185,8 @@ export interface DecisionPredicate {
     }[];
     readonly excluded: readonly { readonly person: string; readonly why: string }[];
   };
+  /** For a check in an environment with `promotion` or `freezes`: the statements, the values and the lifts. */
+  readonly process?: RecordedProcess;
   /** The commit or version that the set was made from (`id`), and what the requester of `deploy` has said about it. */
   readonly change?: Purpose & {
     readonly system?: string;

@@ -7,6 +7,7 @@ import { EngineError } from '../error.ts';
 import type { Evaluation, Requester, StoredInputs } from '../evaluate/change.ts';
 import type { PolicyReference } from '../evaluate/decide/decision.ts';
 import { type Finding, objectId } from '../evaluate/decide/finding.ts';
+import { recordedProcess } from '../process/recorded.ts';
 import { KUBERNETES_MINOR } from '../schema/table.ts';
 import { canonicalText, isAscending } from './canonical.ts';
 import { evidenceOf } from './evidence.ts';
@@ -212,6 +213,7 @@ function predicateOf(
     policies: decision.policies.map(policyPart),
     policiesDigest: binding && sha256(binding.policiesDigest),
     previous: previousPart(evaluation),
+    process: evaluation.process && inCanonicalOrder(recordedProcess(evaluation.process, most)),
     projectDigest: projectDigest === undefined ? undefined : sha256(projectDigest),
     request: requester && requestPart(requester),
     requester: requesterOf(evaluation),
@@ -241,6 +243,9 @@ function statementText({ decision }: Evaluation, predicate: unknown, type: strin
   // The keys of `passed` (rule codes) are the only ones whose order this file does not fix. If they are out of order, the text is sorted.
   return isAscending(Object.keys(decision.passed)) ? text : canonicalText(parseJson(text));
 }
+
+const inCanonicalOrder = (value: object): unknown =>
+  parseJson(canonicalText(parseJson(JSON.stringify(value))));
 
 /** The actor of an admission, with its fields in canonical order. */
 function actorPart({ delivery, decision, actor: sender }: Evaluation): unknown {

@@ -21,6 +21,7 @@ import { isSopsSecret } from '../evaluate/sops.ts';
 import type { Document, JsonObject, JsonValue, ObjectId, Remark } from '../manifest/document.ts';
 import { type FileType, fileContent, fragmentsOf } from '../manifest/index.ts';
 import { isNative } from '../policy/rule.ts';
+import type { ProcessFacts } from '../process/state.ts';
 import { harmlessValuesOf } from '../record/harmless.ts';
 import type { SetHeading } from '../record/listing.ts';
 import type { Unrepeatable } from '../record/predicate.ts';
@@ -34,7 +35,7 @@ const API_VERSION = 'countersign.dev/v1alpha1';
 interface StoredRules
   extends Pick<
     EnvironmentRules,
-    'enforcement' | 'existing' | 'exemptions' | 'isEvaluatedAsBefore' | 'actors' | 'binding'
+    'enforcement' | 'existing' | 'exemptions' | 'isEvaluatedAsBefore' | 'actors' | 'binding' | 'process'
   > {
   readonly environment?: EvaluatedEnvironment;
   /** The severity from which denials blocked. Absent if all of them did, as in inputs of earlier versions. */
@@ -61,6 +62,7 @@ interface EvaluatedChange {
   readonly rules: EnvironmentRules;
   readonly decision: Decision;
   readonly unmapped: StoredRules['unmapped'];
+  readonly freezes: ProcessFacts['freezes'];
 }
 
 interface StoredDocument {
@@ -117,6 +119,8 @@ interface StoredInputsJson {
   readonly scaled?: ScaledObject;
   /** The result of the comparison with approved sets. A replay does not compare again. */
   readonly delivery?: Delivery;
+  /** The soaks, metrics and freezes. A replay asks nobody again. */
+  readonly process?: ProcessFacts;
   /** The rules and settings. */
   readonly bench: StoredRules;
 }
@@ -128,7 +132,13 @@ const utf8 = (bytes: Uint8Array): string =>
  * Makes the stored inputs of a change: the JSON bytes, their digest, and the reasons why a replay may differ (`because`). Every value of a
  * Secret is replaced by one of the same length and class, such as text or base64.
  */
-export function writeStoredInputs({ change, rules, decision, unmapped }: EvaluatedChange): StoredInputs {
+export function writeStoredInputs({
+  change,
+  rules,
+  decision,
+  unmapped,
+  freezes,
+}: EvaluatedChange): StoredInputs {
   const { phase, operation, namespace, requester, request, oidc, asked, claims, placement, lineage } = change;
   const old = oldOf(change);
   const written: StoredInputsJson = {
@@ -155,6 +165,7 @@ export function writeStoredInputs({ change, rules, decision, unmapped }: Evaluat
     ...(lineage === undefined ? {} : { lineage }),
     ...(change.scaled === undefined ? {} : { scaled: change.scaled }),
     ...(change.delivery === undefined ? {} : { delivery: change.delivery }),
+    ...(rules.process && { process: { ...change.process, ...(freezes && { freezes }) } }),
     bench: {
       ...rulesToStore(rules, { unmapped, standing: standingAt(rules, decision) }),
       ...(phase === 'check' && rules.binding && { binding: rules.binding }),
@@ -206,6 +217,7 @@ function rulesToStore(
     ...(exemptions === undefined ? {} : { exemptions }),
     ...(failOn === undefined ? {} : { failOn }),
     ...(environment === undefined ? {} : { environment }),
+    ...(rules.process && { process: rules.process }),
     ...(projectDigest === undefined ? {} : { projectDigest }),
     ...(strictErrors === undefined ? {} : { strictErrors }),
     ...(schema === undefined ? {} : { schemaMinor: schema.minor }),
@@ -284,6 +296,7 @@ export function readStoredInputs(bytes: Uint8Array): ParsedInputs {
       ...(lineage === undefined ? {} : { lineage }),
       ...(value.scaled === undefined ? {} : { scaled: value.scaled }),
       ...(value.delivery === undefined ? {} : { delivery: value.delivery }),
+      ...(value.process && { process: value.process }),
       ...(namespace === undefined ? {} : { namespace }),
       ...(requester === undefined ? {} : { requester }),
       ...(value.actor === undefined ? {} : { actor: value.actor }),

@@ -123,6 +123,7 @@ export function evaluateAgain(
     ...(failOn === undefined ? {} : { failOn }),
     ...(environment === undefined ? {} : { environment }),
     ...(projectDigest === undefined ? {} : { projectDigest }),
+    ...(stored.rules.process && { process: stored.rules.process }),
     ...(stored.rules.binding && { binding: stored.rules.binding }),
     ...(strictErrors === undefined ? {} : { strictErrors }),
     ...(standing === undefined ? {} : { standing }),

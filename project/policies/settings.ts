@@ -9,21 +9,27 @@ import { type Environment, type Project, startSeconds } from '../../engine/confi
 import { ALL_RULES, type Enforcements, strictestEnforce } from '../../engine/evaluate/decide/enforcement.ts';
 import type { EnvironmentRules, EvaluatedEnvironment } from '../../engine/evaluate/index.ts';
 import { readPack } from '../../engine/policy/index.ts';
+import { processRulesOf } from '../../engine/process/state.ts';
 import type { PolicyRequest, Tools } from './request.ts';
 
-type Settings = Pick<EnvironmentRules, 'enforcement' | 'failOn' | 'environment' | 'existing' | 'exemptions'>;
+type Settings = Pick<
+  EnvironmentRules,
+  'enforcement' | 'failOn' | 'environment' | 'existing' | 'exemptions' | 'process'
+>;
 type PackTools = Pick<Tools, 'installation' | 'reader'>;
 
 /** How strictly the rules of a request are applied, and in which environment. */
 export function settingsOf({ environment, project, onlyWarns }: PolicyRequest, tools: PackTools): Settings {
   if (environment === undefined) return { enforcement: onlyWarns === true ? { [ALL_RULES]: 'warn' } : {} };
   const exemptions = exemptionsIn(project ?? {}, environment.name);
+  const process = processRulesOf(environment);
   return {
     enforcement: enforcementsOf(environment, tools),
     ...(environment.failOn === undefined ? {} : { failOn: environment.failOn }),
     environment: evaluatedEnvironment(environment, project),
     ...(environment.existing === 'warn' ? { existing: 'warn' } : {}),
     ...(exemptions.length === 0 ? {} : { exemptions }),
+    ...(process && { process }),
   };
 }
 
