@@ -10,7 +10,14 @@ import type { Finding } from '../evaluate/decide/finding.ts';
 import { readListing } from '../record/listing.ts';
 import type { ObjectSet } from '../record/set.ts';
 import type { ImportOrigin } from './imported.ts';
-import { canLiftFreezes, chooseLifts, type Hindrances, type RoleLift } from './lifts.ts';
+import {
+  canLiftFreezes,
+  chooseLifts,
+  type Hindrances,
+  type LiftingRole,
+  liftingRoles,
+  type RoleLift,
+} from './lifts.ts';
 import { type ApprovedOutline, differenceFrom } from './outline.ts';
 import {
   REJECTED_RULE,
@@ -101,6 +108,8 @@ export interface ApprovalCount {
   readonly excluded: readonly { readonly person: string; readonly why: Exclusion }[];
   /** What the roles with `lifts` have lifted. Absent if they have lifted nothing. */
   readonly lifts?: readonly RoleLift[];
+  /** The roles that could lift what still denies. `got` has their approvals so far. Absent if there are none. */
+  readonly lifting?: readonly LiftingRole[];
 }
 
 /** The objects, environment, time and people that approvals are counted for. */
@@ -115,7 +124,7 @@ export interface ApprovalContext {
   readonly policiesDigest?: string | undefined;
   /** On a server: when it loaded its Project and policies, as Unix time in milliseconds. */
   readonly loadedMs?: number | undefined;
-  /** In an evaluation: what needs a lift. `got` then has a role with `lifts` only if it lifts something, and otherwise every such role. */
+  /** In an evaluation: what needs a lift. `got` then has a role with `lifts` only if it is of use, and otherwise every such role. */
   readonly hindrances?: Hindrances | undefined;
 }
 
@@ -155,7 +164,7 @@ export function countApprovals(requirement: ApprovalRequirement, context: Approv
   const { rules } = requirement;
   const { hindrances } = context;
   const named = underOneName(eligible);
-  const { lifts, usable: distinct, chosen } = chooseLifts(named, rules, hindrances);
+  const { lifts, open, usable: distinct, chosen } = chooseLifts(named, rules, hindrances);
   const isRequired = ({ role, lifts: liftable }: ApprovalRule): boolean =>
     liftable === undefined || lifts.some((one) => one.role === role);
   const isTooEarly = (one: Approval): boolean =>
@@ -177,6 +186,7 @@ export function countApprovals(requirement: ApprovalRequirement, context: Approv
       MAX_EXCLUDED,
     ),
     ...(lifts.length > 0 && { lifts }),
+    ...(open.length > 0 && { lifting: liftingRoles(open, rules) }),
   };
 }
 

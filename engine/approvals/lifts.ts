@@ -18,6 +18,13 @@ export interface RoleLift {
   readonly role: string;
 }
 
+/** A role that could lift what denies a set. */
+export interface LiftingRole {
+  readonly role: string;
+  readonly count: number;
+  readonly lifts: readonly Liftable[];
+}
+
 interface Signature {
   readonly person: string;
   readonly role: string;
@@ -33,40 +40,69 @@ export const requiredRules = <T extends Pick<ApprovalRule, 'lifts'>>(
 export const canLiftFreezes = ({ time }: Pick<Signature, 'time'>, freezes: readonly Freeze[]): boolean =>
   freezes.every(({ start, end }) => end !== undefined || Date.parse(time) >= Date.parse(start));
 
+/** How the valid approvals of a set are used. */
+interface LiftChoice<T> {
+  readonly lifts: readonly RoleLift[];
+  /** The further roles that could lift what still denies. */
+  readonly open: readonly RoleLift[];
+  /** The approvals in the required roles, and in those of `lifts` and `open`. */
+  readonly usable: readonly T[];
+  /** The approvals that fill the required roles and those of `lifts`. */
+  readonly chosen: readonly T[];
+}
+
 /**
- * The lifts that valid approvals are enough for, as many as possible. `usable` has the approvals of the required and the lifting roles, and
- * `chosen` those that fill them. Without `hindrances`, nothing is lifted, and every role gets the people that it can.
+ * Finds the lifts that the approvals are enough for, as many as possible. Without `hindrances`, nothing is lifted, and every role gets the
+ * people that it can.
  */
 export function chooseLifts<T extends Signature>(
   eligible: readonly T[],
   rules: readonly ApprovalRule[],
   hindrances: Hindrances | undefined,
-): { readonly lifts: readonly RoleLift[]; readonly usable: readonly T[]; readonly chosen: readonly T[] } {
-  if (hindrances === undefined) {
-    const lifting = rules.filter(({ lifts }) => lifts !== undefined);
-    return { lifts: [], usable: eligible, chosen: assignRoles(eligible, requiredRules(rules), lifting) };
-  }
+): LiftChoice<T> {
+  const required = requiredRules(rules);
+  const exceptional = rules.filter(({ lifts }) => lifts !== undefined);
+  if (hindrances === undefined || exceptional.length === 0)
+    return { lifts: [], open: [], usable: eligible, chosen: assignRoles(eligible, required, exceptional) };
   const { promotion, freezes } = hindrances;
-  const optionsFor = (what: Liftable, isNeeded: boolean): readonly (readonly RoleLift[])[] => [
-    ...rules.filter(({ lifts }) => isNeeded && lifts?.includes(what)).map(({ role }) => [{ what, role }]),
-    [],
+  const optionsFor = (what: Liftable, isNeeded: boolean): readonly RoleLift[] =>
+    rules.filter(({ lifts }) => isNeeded && lifts?.includes(what)).map(({ role }) => ({ what, role }));
+  const [thawing, promoting] = [
+    optionsFor('freezes', freezes.length > 0),
+    optionsFor('promotion', promotion),
   ];
+  const serves = (one: T, { what, role }: RoleLift): boolean =>
+    one.role === role && (what === 'promotion' || canLiftFreezes(one, freezes));
   const attempt = (lifts: readonly RoleLift[]) => {
-    const lifting = rules.filter(({ role }) => lifts.some((one) => one.role === role));
-    const counted = [...requiredRules(rules), ...lifting];
-    const thawing = lifts.find(({ what }) => what === 'freezes')?.role;
-    const usable = eligible
-      .filter((one) => counted.some(({ role }) => role === one.role))
-      .filter((one) => one.role !== thawing || canLiftFreezes(one, freezes));
-    const chosen = assignRoles(usable, requiredRules(rules), lifting);
+    const lifting = exceptional.filter(({ role }) => lifts.some((one) => one.role === role));
+    const usable = eligible.filter(
+      (one) =>
+        [...required, ...lifting].some(({ role }) => role === one.role) &&
+        lifts.every((lift) => lift.role !== one.role || serves(one, lift)),
+    );
+    const chosen = assignRoles(usable, required, lifting);
     const isMet = lifting.every(
       ({ role, count }) => chosen.filter((one) => one.role === role).length >= count,
     );
     return { lifts, usable, chosen, isMet };
   };
-  const attempts = optionsFor('freezes', freezes.length > 0)
-    .flatMap((first) => optionsFor('promotion', promotion).map((second) => [...first, ...second]))
-    .filter((lifts) => lifts.length > 0)
-    .sort((a, b) => b.length - a.length);
-  return attempts.map(attempt).find(({ isMet }) => isMet) ?? attempt([]);
+  const pairs = thawing.flatMap((first) => promoting.map((second) => [first, second]));
+  const attempts = [...pairs, ...[...thawing, ...promoting].map((one) => [one])].map(attempt);
+  const { lifts, usable, chosen } = attempts.find(({ isMet }) => isMet) ?? attempt([]);
+  const open = [...thawing, ...promoting].filter(({ what }) => !lifts.some((one) => one.what === what));
+  const isUsable = (one: T): boolean => usable.includes(one) || open.some((lift) => serves(one, lift));
+  return { lifts, open, chosen, usable: eligible.filter(isUsable) };
 }
+
+/** The roles of `open`, each once, with its count and what it could lift. */
+export const liftingRoles = (
+  open: readonly RoleLift[],
+  rules: readonly ApprovalRule[],
+): readonly LiftingRole[] =>
+  rules
+    .map(({ role, count }) => ({
+      role,
+      count,
+      lifts: open.flatMap((one) => (one.role === role ? one.what : [])),
+    }))
+    .filter(({ lifts }) => lifts.length > 0);

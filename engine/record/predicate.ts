@@ -6,6 +6,7 @@
 import { hash } from 'node:crypto';
 import { at, isRecord } from '../../base/json/fields.ts';
 import { parseJsonBytes } from '../../base/json/parse.ts';
+import type { LiftingRole } from '../approvals/lifts.ts';
 import { faultsBy, type SchemaFault } from '../config/schema.ts';
 import type { RecordedActor } from '../delivery/actor/recorded.ts';
 import { EngineError } from '../error.ts';
@@ -57,6 +58,8 @@ export interface RecordedFinding {
   readonly path?: string;
   readonly controls: readonly string[];
   readonly waiver?: string;
+  /** For a finding about the process: the earliest time at which the change can pass. */
+  readonly notBefore?: string;
   readonly inherited?: true;
   readonly wouldDeny?: true;
   readonly exemption?: ExemptionUsed;
@@ -183,6 +186,8 @@ export interface DecisionPredicate {
       /** Absent in records of earlier versions. `forge` means that the approval was imported and covers a change number, not this set. */
       readonly how?: 'key' | 'login' | 'forge';
     }[];
+    /** The roles that could have lifted a promotion or a freeze, but lacked approvals. A role that has lifted one is under `required`. */
+    readonly lifting?: readonly LiftingRole[];
     readonly excluded: readonly { readonly person: string; readonly why: string }[];
   };
   /** For a check in an environment with `promotion` or `freezes`: the statements, the values and the lifts. */

@@ -356,10 +356,11 @@ function requesterOf({ requester, asked, proved }: Evaluation): unknown {
 /** How approvals were counted. */
 function approvalOf({ approvalRule }: Evaluation): unknown {
   if (approvalRule === undefined) return undefined;
-  const { excluded, got, required } = approvalRule;
+  const { excluded, got, lifting, required } = approvalRule;
   return {
     excluded: excluded.map(({ person, why }) => ({ person, why })),
     got: got.map(({ digest, how, person, role }) => ({ digest: sha256(digest), how, person, role })),
+    lifting: lifting?.map(({ count, lifts, role }) => ({ count, lifts, role })),
     required: required.map(({ count, role }) => ({ count, role })),
   };
 }
@@ -390,6 +391,7 @@ const findingOf = (finding: Finding): unknown => ({
   controls: finding.controls,
   exemption: finding.exemption && { reason: finding.exemption.reason, until: finding.exemption.until },
   inherited: finding.inherited,
+  notBefore: finding.notBefore,
   object: objectId(finding.object),
   path: finding.path,
   result: finding.result,
