@@ -51,7 +51,7 @@ const PACKAGES: Readonly<Record<Folder, readonly string[]>> = {
   base: [],
   kube: ['@kubernetes/client-node'],
   reports: ['marked', 'hono'],
-  ui: ['express', 'cookie', 'jose', 'yaml'],
+  ui: ['express', 'cookie', 'jose', 'yaml', 'nodemailer'],
   project: [],
   webhook: [
     'express',

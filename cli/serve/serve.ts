@@ -47,7 +47,7 @@ import {
   registrationOf,
 } from './registration.ts';
 import { openReleased, RELEASED_FLAGS, type ServedProject, withReleasedProject } from './released.ts';
-import { startWebUi, UI_FLAGS, webUiFlags } from './ui.ts';
+import { startWebUi, startWithoutWebUi, UI_FLAGS, webUiFlags } from './ui.ts';
 
 export const serve: Command = {
   name: 'serve',
@@ -224,17 +224,17 @@ async function startAndWait(
     },
   });
   const { inside } = server; // the state and functions of the webhook that the web UI uses
-  const ui =
-    webUi &&
-    (await startWebUi(args, { ...webUi, inside, found, place: ledger, installation }, io).catch(
-      async (error: unknown) => {
-        await server.close();
-        throw error;
-      },
-    ));
-  io.out(`listening on ${server.url}\n${ui?.lines ?? ''}`);
+  const parts = { inside, found, place: ledger, installation };
+  const ui = await (webUi
+    ? startWebUi(args, { ...webUi, ...parts }, io)
+    : startWithoutWebUi(args, parts, io)
+  ).catch(async (error: unknown) => {
+    await server.close();
+    throw error;
+  });
+  io.out(`listening on ${server.url}\n${ui.lines}`);
   await stopped;
-  await Promise.all([ui?.close(), server.close()]);
+  await Promise.all([ui.close(), server.close()]);
   return 0;
 }
 

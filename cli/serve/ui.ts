@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The flags with which `serve` also serves the web UI, and the function that starts it. `exposureOf` refuses settings that would serve the
 // web UI over a network in plain text or without a login.
+import { failureOf } from '../../base/error.ts';
+import { openLazily } from '../../base/lazy.ts';
 import { readSource } from '../../project/files/read.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Exposure, RunningUi, UiSettings } from '../../ui/index.ts';
@@ -90,18 +92,16 @@ function secretOf(args: Args): string | undefined {
 /** The line with which the operator opens the web UI without a login. */
 const oneTimeLine = (address: string): string => `open once: ${address}\n`;
 
-/** Starts the web UI of a running server. `lines` give its address, and scripts read them. */
-export async function startWebUi(
-  args: Args,
-  settings: WebUiFlags & Pick<UiSettings, 'inside' | 'found' | 'place' | 'installation'>,
-  io: Io,
-): Promise<RunningUi & { readonly lines: string }> {
-  const { startUi, hasLogin, CALLBACK_PATH } = await import('../../ui/index.ts');
-  const log = logOf(io);
+type RunningThread = Pick<RunningUi, 'close'> & { readonly lines: string };
+
+/** The parts of a running server that the web UI's thread reads. */
+type ServerParts = Pick<UiSettings, 'inside' | 'found' | 'place' | 'installation'>;
+
+function threadSettings(args: Args, server: ServerParts, io: Io): UiSettings {
   const { plainHttp, privateHosts, tokenServices = [] } = bundleSettings(args, io);
   const clusterName = args.text('cluster');
-  const ui = await startUi({
-    ...settings,
+  return {
+    ...server,
     host: io,
     flags: {
       registry: { plainHttp, privateHosts, tokenServices },
@@ -111,7 +111,7 @@ export async function startWebUi(
     memory: io.memory,
     cluster: clusterAccessOf(args),
     webhookHost: listenOf(args).host,
-    log,
+    log: logOf(io),
     showOneTime: (address) => {
       try {
         (io.outOrThrow ?? io.out)(oneTimeLine(address));
@@ -119,7 +119,18 @@ export async function startWebUi(
         // Nobody reads standard output any more, and that must not end the webhook.
       }
     },
-  });
+  };
+}
+
+/** Starts the web UI of a running server. `lines` give its address, and scripts read them. */
+export async function startWebUi(
+  args: Args,
+  { exposure, ...settings }: WebUiFlags & ServerParts,
+  io: Io,
+): Promise<RunningUi & RunningThread> {
+  const { startUi, hasLogin, CALLBACK_PATH } = await import('../../ui/index.ts');
+  const log = logOf(io);
+  const ui = await startUi(threadSettings(args, settings, io), exposure);
   const { url, port, oneTimeAddress } = ui;
   const login = hasLogin(settings.found) ? { redirectUri: url + CALLBACK_PATH } : {};
   log({ level: 'info', event: 'ui', message: 'the pages answer', url, port, ...login });
@@ -127,4 +138,23 @@ export async function startWebUi(
     ...ui,
     lines: `pages on ${url}/ui\n${oneTimeAddress === undefined ? '' : oneTimeLine(oneTimeAddress)}`,
   };
+}
+
+/** A server without a web UI starts its thread only for notifications, as soon as its Project has a receiver. */
+export async function startWithoutWebUi(args: Args, server: ServerParts, io: Io): Promise<RunningThread> {
+  const { inside, found } = server;
+  const thread = openLazily(async () => {
+    const { startNotifications } = await import('../../ui/index.ts');
+    return startNotifications(threadSettings(args, server, io));
+  });
+  const startIfNeeded = async (): Promise<void> => {
+    if ((inside.found() ?? found)?.project.environments.some(({ notify = [] }) => notify.length > 0))
+      await thread.get();
+  };
+  const failed = (error: unknown): void =>
+    logOf(io)({ level: 'error', event: 'notify', message: failureOf(error).message });
+  // The thread takes this listener's place.
+  inside.follow((subject) => void (subject === 'project' && startIfNeeded().catch(failed)));
+  await startIfNeeded();
+  return { lines: '', close: async () => (await thread.ifOpened())?.close() };
 }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Turns the state of a server into the health checks that the web UI shows to administrators. The thresholds match the chart's alerts.
 // admissions.ts covers webhook, policies and cluster, storage.ts the ledger and the record sources, and keys.ts everything that expires.
-// protection.ts has the checks that every visitor sees.
+// protection.ts has the checks that every visitor sees, and receivers.ts those of notifications.
 import type { HealthCheck } from '../site/index.ts';
 import { admissionChecks, clusterChecks, policyHealthCheck } from './admissions.ts';
 import type { HealthInput } from './input.ts';
 import { certificateChecks, signingKeyCheck } from './keys.ts';
 import { protectionChecks } from './protection.ts';
+import { receiverChecks } from './receivers.ts';
 import { sourceChecks, storageChecks } from './storage.ts';
 
 export type { HealthInput };
@@ -21,4 +22,5 @@ export const serverHealthOf = (input: HealthInput): readonly HealthCheck[] => [
   policyHealthCheck(input),
   ...sourceChecks(input),
   ...clusterChecks(input),
+  ...receiverChecks(input.receivers ?? []),
 ];

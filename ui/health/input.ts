@@ -2,6 +2,7 @@
 // The input of the health checks in the web UI, and helpers that read a gauge and build a check.
 import type { LoadedProject } from '../../project/project.ts';
 import type { GaugeName } from '../../webhook/observability/gauges.ts';
+import type { ReceiverStatus } from '../../webhook/observability/receivers.ts';
 import type { Vitals } from '../../webhook/observability/vitals.ts';
 import type { HealthCheck } from '../site/index.ts';
 
@@ -13,6 +14,7 @@ export interface HealthInput {
   readonly recordKey: Uint8Array;
   /** The certificate (PEM) of the web UI, if it has its own. */
   readonly certificate?: string | undefined;
+  readonly receivers?: readonly ReceiverStatus[];
 }
 
 /** The series of a Prometheus gauge, each with its first label. A stored series is an array of its labels followed by its value. */

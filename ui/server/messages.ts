@@ -13,6 +13,7 @@ import type { LoadedProject } from '../../project/project.ts';
 import type { FileList } from '../../reports/packs/sealed.ts';
 import type { PackedError } from '../../webhook/admission/packed_error.ts';
 import type { LogEvent } from '../../webhook/observability/log.ts';
+import type { ReceiverStatus } from '../../webhook/observability/receivers.ts';
 import type { Vitals } from '../../webhook/observability/vitals.ts';
 import type { TlsIdentity } from '../../webhook/server/connections/https.ts';
 import type { PublishedSet, RequestContent, Sources } from '../site/index.ts';
@@ -20,7 +21,10 @@ import type { Exposure } from './exposure.ts';
 
 /** The data that the web UI's thread (the "site") is started with. `found` is the loaded Project, and `place` locates the ledger. */
 export interface SiteData {
-  readonly exposure: Exposure;
+  /** Undefined for a server without a web UI, whose thread only sends notifications. */
+  readonly exposure: Exposure | undefined;
+  /** When the thread was first started, in milliseconds of Unix time. */
+  readonly startedMs: number;
   /** The certificate of the webhook, if the web UI uses it. */
   readonly tls: TlsIdentity | undefined;
   /** The secret that sessions are sealed with. */
@@ -82,4 +86,5 @@ export type FromSite =
   | { readonly failed: PackedError }
   | { readonly event: LogEvent }
   | { readonly oneTimeAddress: string }
+  | { readonly receivers: readonly ReceiverStatus[] }
   | { readonly isClosed: true };

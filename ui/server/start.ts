@@ -11,12 +11,13 @@ import { failureEvent, type Log } from '../../webhook/observability/log.ts';
 import type { ServerChange, ServerInternals } from '../../webhook/server/internals.ts';
 import { ADDRESSES } from '../site/index.ts';
 import { handleCall } from './calls.ts';
-import { isLoopbackHost, siteAddressOf } from './exposure.ts';
+import { type Exposure, isLoopbackHost, siteAddressOf } from './exposure.ts';
 import type { FromSite, SiteData, ToSite } from './messages.ts';
-import { startThread } from './thread.ts';
+import { type SiteThread, startThread } from './thread.ts';
 
 /** The settings of the web UI. The Project in `found` is used until the server has loaded its policies. */
-export interface UiSettings extends Omit<SiteData, 'tls' | 'secret' | 'recordKey'> {
+export interface UiSettings
+  extends Omit<SiteData, 'exposure' | 'startedMs' | 'tls' | 'secret' | 'recordKey'> {
   readonly host: Host;
   /** The running server: its Project, certificate and key, and notifications when they change. */
   readonly inside: ServerInternals;
@@ -47,21 +48,47 @@ export const heapMibOf = (memory = 0): number =>
  * Resolves when the web UI listens.
  * Rejects with {WebhookError} LISTEN_FAILED | CERTIFICATE_UNUSABLE | CLUSTER_CONFIG
  */
-export async function startUi(settings: UiSettings): Promise<RunningUi> {
-  const { inside, exposure, place, installation, cluster, flags, log, showOneTime } = settings;
+export async function startUi(settings: UiSettings, exposure: Exposure): Promise<RunningUi> {
+  const { inside } = settings;
+  const thread = await startSite(settings, exposure);
+  inside.forwardTo(() => {
+    const { port1, port2: channel } = new MessageChannel();
+    thread.tell({ subject: 'request', channel });
+    return port1;
+  });
+  const { url } = siteAddressOf(exposure, thread.port);
+  // Makes the webhook's denials link to their decision's page. A loopback link is left out if the webhook serves other machines,
+  // or runs in a pod.
+  const isInPod = serversOf(settings.found?.project ?? {}).some(({ service }) => service !== undefined);
+  if (!exposure.isLocal || (isLoopbackHost(settings.webhookHost) && !isInPod))
+    inside.linkTo(
+      (id) => url + ADDRESSES.decision(id),
+      (environment, set) => url + ADDRESSES.change(environment, set.slice(0, ID_DIGITS)),
+    );
+  return { url, port: thread.port, oneTimeAddress: thread.oneTimeAddress, close: thread.close };
+}
+
+/** Starts the thread without a port, so that it only sends notifications. Rejects with {WebhookError} CLUSTER_CONFIG */
+export const startNotifications = (settings: UiSettings): Promise<Pick<RunningUi, 'close'>> =>
+  startSite(settings, undefined);
+
+async function startSite(settings: UiSettings, exposure: Exposure | undefined): Promise<SiteThread> {
+  const { inside, place, installation, cluster, flags, log, showOneTime } = settings;
   const { env, homeDirectory, userId, now } = settings.host;
+  const startedMs = now().getTime();
   const secret =
     settings.secret === undefined ? randomBytes(32) : createHash('sha256').update(settings.secret).digest();
   const failed = (error: unknown): void => log(failureEvent(error, { about: 'ui' }));
   const found = () => inside.found() ?? settings.found;
   const messageOf = (subject: ServerChange): ToSite | undefined => {
     if (subject === 'certificate')
-      return exposure.tls === 'server' ? { subject, tls: inside.certificate() } : undefined;
+      return exposure?.tls === 'server' ? { subject, tls: inside.certificate() } : undefined;
     return subject === 'project' ? { subject, found: found() } : { subject };
   };
   const onMessage = (message: FromSite): void => {
     if ('method' in message) handleCall(message, inside, now()).catch(failed);
     else if ('event' in message) log(message.event);
+    else if ('receivers' in message) inside.reportReceivers(message.receivers);
     else if ('oneTimeAddress' in message) showOneTime(message.oneTimeAddress);
   };
   // Changes that happen while the thread starts are collected, and sent to it afterwards.
@@ -71,6 +98,7 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
     data: () => ({
       ...{
         exposure,
+        startedMs,
         place,
         installation,
         cluster,
@@ -80,7 +108,7 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
         found: found(),
       },
       host: { env: { ...env }, homeDirectory, userId },
-      tls: exposure.tls === 'server' ? inside.certificate() : undefined,
+      tls: exposure?.tls === 'server' ? inside.certificate() : undefined,
     }),
     heapMib: heapMibOf(settings.memory),
     log,
@@ -99,20 +127,6 @@ export async function startUi(settings: UiSettings): Promise<RunningUi> {
     }
   };
   inside.follow(tell);
-  inside.forwardTo(() => {
-    const { port1, port2: channel } = new MessageChannel();
-    thread.tell({ subject: 'request', channel });
-    return port1;
-  });
   for (const subject of missed) tell(subject);
-  const { url } = siteAddressOf(exposure, thread.port);
-  // Makes the webhook's denials link to their decision's page. A loopback link is left out if the webhook serves other machines,
-  // or runs in a pod.
-  const isInPod = serversOf(settings.found?.project ?? {}).some(({ service }) => service !== undefined);
-  if (!exposure.isLocal || (isLoopbackHost(settings.webhookHost) && !isInPod))
-    inside.linkTo(
-      (id) => url + ADDRESSES.decision(id),
-      (environment, set) => url + ADDRESSES.change(environment, set.slice(0, ID_DIGITS)),
-    );
-  return { url, port: thread.port, oneTimeAddress: thread.oneTimeAddress, close: thread.close };
+  return thread;
 }

@@ -91,7 +91,7 @@ export async function startThread(options: SiteThreadOptions): Promise<SiteThrea
     const data = options.data();
     const { listening, ended } = await start({
       ...data,
-      exposure: { ...data.exposure, port: first.listening.port },
+      exposure: data.exposure && { ...data.exposure, port: first.listening.port },
     });
     options.onRestart(listening);
     return ended;

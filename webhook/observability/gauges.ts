@@ -53,6 +53,9 @@ export const GAUGES = {
   inventory_usable: ['1 while the inventory is complete and younger than its maxAge.'],
   inventory_age_seconds: ['Time since the API server last confirmed the objects of a kind.', 'kind'],
   inventory_objects: ['Objects in the inventory.', 'kind'],
+  notify_up: ['0 while the messages to a receiver do not arrive.', 'receiver', 'to'],
+  notify_queued_messages: ['Messages that a receiver has not accepted yet.', 'receiver', 'to'],
+  notify_dropped_messages: ['Messages that were given up after a day.', 'receiver', 'to'],
 } as const satisfies Record<string, readonly [help: string, ...labels: string[]]>;
 
 export type GaugeName = keyof typeof GAUGES;

@@ -32,6 +32,7 @@ export interface LogEvent {
     | 'events'
     | 'traces'
     | 'ui'
+    | 'notify'
     | 'stopping'
     | 'stopped';
   readonly [field: string]: string | number | boolean;

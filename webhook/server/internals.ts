@@ -7,6 +7,7 @@ import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Requests } from '../api/changes/index.ts';
+import type { ReceiverStatus } from '../observability/receivers.ts';
 import type { Vitals } from '../observability/vitals.ts';
 import type { TlsIdentity } from './connections/https.ts';
 
@@ -35,6 +36,8 @@ export interface ServerInternals {
   reread(): Promise<void>;
   /** Calls the listener after each change. A server has one listener, which must not throw. */
   follow(listener: (subject: ServerChange) => void): void;
+  /** Sets the gauges about the receivers of notifications. */
+  reportReceivers(statuses: readonly ReceiverStatus[]): void;
   /** Makes the API of the web UI reachable at the webhook's address. Each request is sent as HTTP through a new channel. */
   forwardTo(openChannel: () => MessagePort): void;
   /** Makes each denial end with the URL of its decision in the web UI, and gives each requested change the URL of its page. */

@@ -15,6 +15,7 @@ import { openGauges } from '../observability/gauges.ts';
 import { publishLags } from '../observability/lags.ts';
 import { failureEvent } from '../observability/log.ts';
 import { followPolicies } from '../observability/policies.ts';
+import { publishReceivers } from '../observability/receivers.ts';
 import { storeInputAndRecord } from '../recording/inputs.ts';
 import { startPublishing } from '../recording/publishing.ts';
 import { openRecording } from '../recording/recording.ts';
@@ -260,6 +261,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     follow: (listener) => {
       notify = listener;
     },
+    reportReceivers: publishReceivers(gauges),
     forwardTo: (openChannel) => {
       openUiChannel = openChannel;
     },

@@ -9,6 +9,7 @@
 // - probe.ts tests whether the database can be written, and measures the ledger.
 // - uses.ts records which tokens were used, for all servers of the ledger.
 // - published.ts stores change bundles and signed statements beside the ledger.
+// - outbox.ts stores the position and the unsent messages of each receiver of notifications.
 // `drainPostgres` grows the tree over all entries, so that readers find them. `openPostgresRows` opens the rows for readers.
 export { drainPostgres, openPostgresLedger, openPostgresRows, type PostgresLedger } from './ledger.ts';
 export { openDatabaseProbe } from './probe.ts';

@@ -94,6 +94,7 @@ describe('the thread of the web UI', () => {
       tls: undefined,
       found: undefined,
       cluster: undefined,
+      startedMs: 0,
       flags: {},
     },
     ...{

@@ -12,6 +12,8 @@ import { plural } from '../../../reports/html/parts/index.ts';
 import type { Health, HealthState } from '../../../reports/summary/summary.ts';
 import { USUAL_LAG } from '../../changes/index.ts';
 import { PROTECTION_PART } from '../../health/protection.ts';
+import { receiverChecks } from '../../health/receivers.ts';
+import { storedStatuses } from '../../notify/status.ts';
 import type { HealthCheck, IndexedRecord, RecordIndex, Site } from '../../site/index.ts';
 import type { OverviewOptions } from './options.ts';
 
@@ -58,6 +60,7 @@ export async function overviewHealthOf(
 ): Promise<Health> {
   const checks = [
     ...(await ofServer(site)),
+    ...(site.server === undefined ? receiverChecks(await storedStatuses(site)) : []),
     ...ofIndex(site, lost),
     ...(await ofCoverage(site, options)),
     ...(await ofProject(site, options)),
@@ -196,6 +199,7 @@ const PLAIN: Readonly<Record<HealthState, string>> = {
 const PARTS = [
   [new RegExp(`^${PROTECTION_PART}$`), PROTECTION_PART],
   [/^Project$/, 'Project'],
+  [/^Notifications/, 'Notifications'],
   [/ledger|disk|checkpoint/i, 'Ledger'],
   [/certificate|authority|\bCA\b/i, 'Certificates'],
 ] as const;
