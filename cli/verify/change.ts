@@ -12,7 +12,6 @@ import {
   type Refusal,
 } from '../../engine/delivery/bundle/index.ts';
 import { type PolicyInForce, policiesInForce } from '../../engine/evaluate/binding.ts';
-import type { Check } from '../../engine/record/prove.ts';
 import { openYamlReader, type YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readChange } from '../../project/changes/read.ts';
 import { verifyChange } from '../../project/changes/verify.ts';
@@ -27,6 +26,7 @@ import { policiesFromFlags } from '../flags/policies.ts';
 import { environmentOf, OF_CLUSTER_FLAG } from '../flags/project.ts';
 import { formatOf } from '../flags/values.ts';
 import type { Io } from '../io.ts';
+import { type CheckWithRemedy, processChecks } from './process.ts';
 import { checksText, parseAtFlag } from './record.ts';
 
 export const verifyChangeCommand: Command = {
@@ -35,6 +35,7 @@ export const verifyChangeCommand: Command = {
   positionals: 'BUNDLE',
   details: [
     'BUNDLE is the folder or .tar.gz of check --bundle. It needs no server and no ledger, only the Project and its policies.',
+    'It also verifies and shows the soak in each earlier environment, the metrics, the freezes and each lift.',
     'Exit code: 0 the change may be applied; 1 it may not; 2 and above are errors.',
   ].join('\n'),
   flags: {
@@ -93,7 +94,12 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     message: `it is for environment ${JSON.stringify(stated)}, not for ${JSON.stringify(environment.name)}`,
   };
   // `verifyChange` returns undefined for a record of another environment.
-  const results = set === undefined ? [result('record', elsewhere, '')] : resultsOf(set, now, args);
+  const results =
+    set === undefined
+      ? [result('record', elsewhere, '')]
+      : resultsOf(set, now, args, (one) =>
+          processChecks(one, { files, project: found.project, environment, now }),
+        );
   const checks = results.map(({ name, holds, detail }) => ({ name, holds, detail }));
   const verified = checks.every(({ holds }) => holds);
   const output = {
@@ -136,8 +142,6 @@ async function policiesOf(
   return policiesInForce((await prepare(request, findInstallation(), reader)).rules);
 }
 
-type CheckWithRemedy = Check & Pick<Refusal, 'remedy'>;
-
 const result = (name: string, refusal: Refusal | undefined, detail: string): CheckWithRemedy =>
   refusal === undefined
     ? { name, holds: true, detail }
@@ -147,7 +151,12 @@ const result = (name: string, refusal: Refusal | undefined, detail: string): Che
  * One line for each step. `refusal` means that the record never counts, so nothing else is shown. `startRefusal` forbids only the first
  * apply (a rejection, missing approvals, another Project or policies), and `startBy` is its deadline.
  */
-function resultsOf(set: ApprovedSet, now: Date, args: Args): readonly CheckWithRemedy[] {
+function resultsOf(
+  set: ApprovedSet,
+  now: Date,
+  args: Args,
+  ofProcess: (set: ApprovedSet) => readonly CheckWithRemedy[],
+): readonly CheckWithRemedy[] {
   if (set.refusal !== undefined) return [result('record', set.refusal, '')];
   const { objects, deletes, approvers, application, revision, time, startBy = time } = set;
   const about = [
@@ -170,6 +179,7 @@ function resultsOf(set: ApprovedSet, now: Date, args: Args): readonly CheckWithR
     ),
     result('set', undefined, `${about.join(', ')}, sha256:${set.digest}`),
     result('decision', set.startRefusal, `made under the Project${policies}${people}`),
+    ...ofProcess(set),
     result('revocation', set.revoked, 'none among the statements that were read'),
     result(
       'time',
@@ -187,6 +197,7 @@ function summaryOf({
   refusal: _none,
   startRefusal: _start,
   revoked: _revoked,
+  restsOn: _restsOn,
   ...facts
 }: ApprovedSet): object {
   return {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides which requests a freeze stops where no approved set allows them: in an environment that requires or enforces no records. These
 // are the requests that would otherwise need a record. timeline/frozen.ts decides about approved sets.
-import { quotedList } from '../../base/text.ts';
 import { isProtected } from '../config/delivery.ts';
 import type { Environment, Project } from '../config/project.ts';
 import { componentOf, nodeOf } from '../controllers/index.ts';
 import { usersOf } from '../controllers/users.ts';
-import { freezesAt, unfrozenAt } from '../process/freeze.ts';
-import { FREEZE_RULE } from '../process/rules.ts';
+import { freezeFinding } from '../process/findings.ts';
+import { freezesAt } from '../process/freeze.ts';
+import { processRulesOf } from '../process/state.ts';
 import { derive, type StoredObjects } from './actor/derive/index.ts';
 import type { WriteRequest } from './actor/request.ts';
 import { catalogueOf } from './catalogue.ts';
@@ -15,7 +15,6 @@ import { checkDelivery, deliveryContextOf } from './check.ts';
 import { type DeliveryFinding, isDenial } from './findings.ts';
 import { actOf, isStopping, MANUAL } from './on_call/acts.ts';
 import type { ServerAccount } from './reader.ts';
-import { minuteOf } from './situation.ts';
 import { emptyTimeline } from './timeline/timeline.ts';
 
 /** A frozen environment. `stored` reads the owners of objects, and `account` is the webhook's own. */
@@ -62,28 +61,9 @@ async function isRunOfCronJob(request: WriteRequest, frozen: FrozenContext): Pro
   return derived !== undefined && !derived.findings.some(isDenial);
 }
 
-/** The denial of a change during a freeze. It says from when the change can pass, and who can lift the freeze. */
-export function freezeDenial(environment: Environment, now: Date): DeliveryFinding {
-  const { name, freezes, approvals = [], breakGlass } = environment;
-  const reasons = quotedList(freezesAt(freezes, now).map(({ reason }) => reason));
-  const notBefore = unfrozenAt(freezes, now)?.toISOString();
-  // Only a record carries a lift to the webhook.
-  const lifting = isProtected(environment) ? approvals.filter(({ lifts }) => lifts?.includes('freezes')) : [];
-  const ways = [
-    notBefore === undefined ? 'wait until the freeze is removed from the Project' : 'apply the change then',
-    ...lifting.map(
-      ({ role, from }) =>
-        `have ${quotedList(from)} approve it as ${JSON.stringify(role)} and deploy it again`,
-    ),
-    ...(breakGlass === undefined ? [] : [`have ${quotedList(breakGlass.from)} break the glass`]),
-  ];
-  return {
-    rule: FREEZE_RULE,
-    result: 'fail',
-    message: `environment ${JSON.stringify(name)} is frozen for ${reasons}, ${notBefore === undefined ? 'without an end' : `until ${minuteOf(notBefore)}`}`,
-    remedy: ways.join(', or '),
-    severity: 'high',
-    controls: [],
-    ...(notBefore && { notBefore }),
-  };
+/** The denial of a change, if the environment is frozen. Only a record carries a role's lift to the webhook, so others name no role. */
+export function freezeDenial(environment: Environment, now: Date): DeliveryFinding | undefined {
+  const freezes = freezesAt(environment.freezes, now);
+  const rules = freezes.length === 0 ? undefined : processRulesOf(environment);
+  return rules && freezeFinding(freezes, isProtected(environment) ? rules : { ...rules, lifters: [] }, now);
 }

@@ -3,6 +3,7 @@
 // still has its approvals. A server repeats this at each poll, so results are cached in WeakMaps keyed by the files and the Project.
 import type { Trust } from '../../attest/trust/index.ts';
 import { gather, type StatementFile, verifiedAt } from '../../engine/approvals/index.ts';
+import { environmentAnywhere } from '../../engine/config/environments.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import { behindRecord } from '../../engine/delivery/bundle/behind.ts';
 import { notAChangeBundle, RECORD_FILE, readChangeContent } from '../../engine/delivery/bundle/files.ts';
@@ -95,7 +96,22 @@ export async function verifyChange(
   const behind = await Promise.all(named.map((file) => provedFile({ ...file, isOwn: false }, project, now)));
   const known = await knownIn(environment, trust, options);
   const policies = options.policies.get(environment.name);
-  return approvedSet(change, decided, { project, environment, trust, behind, known, policies, loads, now });
+  const signedIn = new Map([[environment.name, known.signed]]);
+  for (const earlier of (environment.promotion?.from ?? []).flatMap(
+    (name) => environmentAnywhere(project, name) ?? [],
+  ))
+    signedIn.set(earlier.name, (await knownIn(earlier, trust, options)).signed);
+  return approvedSet(change, decided, {
+    project,
+    environment,
+    trust,
+    behind,
+    known,
+    signedIn,
+    policies,
+    loads,
+    now,
+  });
 }
 
 const unscopedRefusal = ({ scope }: DecisionPredicate): Refusal | undefined =>

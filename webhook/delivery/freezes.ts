@@ -31,13 +31,14 @@ export async function checkUnderFreezes(
 ): Promise<DeliveryCheck> {
   if (!hasFreezes(environment)) return check(environment);
   const now = context.now();
+  const denial = freezeDenial(environment, now);
   // A request that has passed before a freeze is not overtaken by it while its record is written.
-  if (freezesAt(environment.freezes, now).length === 0) return check(thawed(environment));
+  if (denial === undefined) return check(thawed(environment));
   const frozen = await check(environment);
   if (!isObjected(frozen)) return frozen;
   const open = await check(thawed(environment));
   if (isObjected(open) && (await goesOnInFreeze(request, { ...context, environment, now }))) return open;
-  const findings = [freezeDenial(environment, now), ...open.delivery.findings];
+  const findings = [denial, ...open.delivery.findings];
   return { ...open, delivery: { ...open.delivery, findings } };
 }
 
@@ -48,15 +49,13 @@ export async function checkFreezes(
   context: FreezeContext,
 ): Promise<DeliveryCheck | undefined> {
   const now = context.now();
+  const denial = freezeDenial(environment, now);
   const isStopped =
-    freezesAt(environment.freezes, now).length > 0 &&
-    !(await goesOnInFreeze(request, { ...context, environment, now }));
+    denial !== undefined && !(await goesOnInFreeze(request, { ...context, environment, now }));
   // The API server sends deletions and Secrets only because of the freezes. Adding a freeze must not expose them to the rules.
   const skipsRules = request.operation === 'DELETE' || request.id.startsWith('/Secret/');
   if (!isStopped && !skipsRules) return undefined;
-  const finding = isStopped
-    ? freezeDenial(environment, now)
-    : passed('unfrozen', 'no freeze stops this request');
+  const finding = isStopped ? denial : passed('unfrozen', 'no freeze stops this request');
   return { delivery: { findings: [finding], ...(skipsRules && { skipsRules }) } };
 }
 

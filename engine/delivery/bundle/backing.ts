@@ -7,14 +7,17 @@ import {
   type GatheredStatements,
   gather,
   onlyForText,
+  requiredRules,
   type StatementFile,
 } from '../../approvals/index.ts';
 import type { Environment, Project } from '../../config/project.ts';
+import { liftIn } from '../../process/recorded.ts';
+import type { Lift } from '../../process/state.ts';
 import type { DecisionPredicate } from '../../record/predicate.ts';
 import { idOfFile, mayOmitExceptions, restsOnRecord } from './behind.ts';
 import { peopleChecks } from './people.ts';
 import { isAnyRevoked, type KnownRevocations, revokedAmong } from './revoked.ts';
-import type { Refusal } from './set.ts';
+import type { ApprovedSet, Refusal, VerifiedLift } from './set.ts';
 
 /** The statements behind a record, with the settings and revocations that they are verified against. */
 export interface BackingContext {
@@ -36,6 +39,9 @@ export interface ApprovalEffect {
   readonly bindsProject: boolean;
   /** The earliest end of the statements that the record names, as Unix time in milliseconds. Infinity if it names none. */
   readonly endsAt: number;
+  /** The lifts that hold. */
+  readonly lifts: ApprovedSet['lifts'];
+  readonly liftedFreezes: ApprovedSet['liftedFreezes'];
   readonly startRefusal: Refusal | undefined;
   readonly revoked: Refusal | undefined;
 }
@@ -85,6 +91,11 @@ export function backingOf(decided: DecisionPredicate, context: BackingContext): 
       ({ id, binding }) => ids.has(id) && binding === undefined,
     ),
     endsAt: endOf(ids, standing),
+    lifts:
+      message === undefined
+        ? decided.process?.lifted?.map((lift) => withPeople(lift, decided, standing))
+        : undefined,
+    liftedFreezes: message === undefined ? liftedFreezesOf(decided) : undefined,
     startRefusal: message === undefined || isRevoked ? undefined : { message, remedy: APPROVE_AGAIN },
     revoked: isRevoked ? { message: revokedText(revoked), remedy: APPROVE_AGAIN } : undefined,
   };
@@ -109,6 +120,30 @@ function faultOf(
   );
 }
 
+/** Adds to a lift the people who have signed it, and the incident of its break-glass. */
+function withPeople(
+  lift: Lift,
+  { approvalRule }: DecisionPredicate,
+  { standing }: GatheredStatements,
+): VerifiedLift {
+  const glass = standing.breakGlass.find(({ id }) => id === lift.breakGlass);
+  if (glass !== undefined) return { what: lift.what, incident: glass.incident, people: glass.people };
+  const given = new Set(standing.approvals?.given.map(({ id }) => id));
+  const got = (approvalRule?.got ?? []).filter(
+    ({ role, digest }) => role === lift.role && given.has(digest.sha256),
+  );
+  return { ...lift, people: got.map(({ person }) => person) };
+}
+
+/** A lift covers the freezes that were in force when the record was made. A signer cannot add those of later weeks. */
+function liftedFreezesOf({ process, time }: DecisionPredicate): ApprovedSet['liftedFreezes'] {
+  if (liftIn(process, 'freezes') === undefined) return undefined;
+  const ms = Date.parse(time);
+  return process?.freezes?.filter(
+    ({ start, end }) => Date.parse(start) <= ms && !(Date.parse(end ?? '') <= ms),
+  );
+}
+
 const exceptionsIn = ({ standing }: GatheredStatements): number =>
   standing.waivers.length + standing.breakGlass.length;
 
@@ -120,10 +155,14 @@ function revokedText([first]: readonly AnySignedStatement[]): string {
 
 /** A requester must be proved, unless the environment accepts an asserted one. Otherwise an approver could approve their own change. */
 function requesterFault(
-  { requester, basis }: DecisionPredicate,
+  { requester, basis, process }: DecisionPredicate,
   environment: Environment,
 ): string | undefined {
-  if (environment.approvals === undefined || basis === 'break-glass') return undefined;
+  const { approvals } = environment;
+  if (approvals === undefined || basis === 'break-glass') return undefined;
+  // Nobody has approved if the only roles are those with `lifts`, and nothing was lifted.
+  if (approvals.length > 0 && requiredRules(approvals).length === 0 && process?.lifted === undefined)
+    return undefined;
   const isKnown =
     requester !== undefined && (requester.trust === 'verified' || environment.requester === 'asserted');
   return isKnown ? undefined : 'it does not prove who requested the change';

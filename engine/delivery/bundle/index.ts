@@ -6,6 +6,7 @@
 //   - record.ts: signature, verdict and scope
 //   - in_force.ts: the settings and the policies. stale.ts tells whether the server or the record is out of date
 //   - backing.ts and people.ts: approvals, waivers and break-glass
+//   - promotion.ts: the soaks in earlier environments, and the metrics
 //   - revoked.ts: revocations and rejections
 // `claimedRecord` and `claimedStatement` read a record without verifying it. The `…_FILE` and `…_FOLDER` constants are paths in a bundle.
 export { type RestsOn, restsOnDecision, statementsBehind } from './behind.ts';

@@ -5,18 +5,22 @@
 import { plural } from '../../../base/text.ts';
 import {
   type Approval,
+  canLiftFreezes,
   EXCLUSION_PHRASES,
   exclusionsOf,
   type GatheredStatements,
   onlyForText,
   rejectedText,
   rejectionsOfRecord,
+  requiredRules,
   type StatementsInForce,
   waiverCovers,
 } from '../../approvals/index.ts';
+import type { Lift } from '../../process/state.ts';
 import { policiesDigestOf } from '../../record/binding.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../record/predicate.ts';
 import type { Check } from '../../record/prove.ts';
+import { liftingGlasses } from './behind.ts';
 
 /**
  * Returns one result (`holds` or not, with a text) for each kind of statement that the record (`decided`) rests on. `gathered.standing` has
@@ -28,8 +32,10 @@ export function peopleChecks(decided: DecisionPredicate, gathered: GatheredState
   const glasses = breakGlassChecks(decided, gathered.standing);
   // It is not enough that a record says break-glass: it must name a break-glass that holds.
   const isBroken = decided.basis === 'break-glass' && glasses.some(({ holds }) => holds);
+  const counted = countedApprovals(decided, gathered);
   return [
-    ...approvalChecks(decided, gathered, isBroken),
+    ...approvalChecks(decided, gathered.standing, counted, isBroken),
+    ...liftChecks(decided, gathered.standing, counted),
     ...rejectionChecks(decided, gathered.standing),
     ...waiverChecks(decided, gathered),
     ...glasses,
@@ -63,19 +69,21 @@ const identifiedBy = (how: Approval['how'] | undefined): string =>
 /** The most reasons that are shown for one check. */
 const MOST = 3;
 
-/** Verifies each approval that the record counted (`approvalRule.got`), and that each role has enough. `isBroken`: a break-glass holds. */
-function approvalChecks(
+/** An approval that a record has counted: verified (`given`) with the text for its signer, or else with its `fault`. */
+interface Counted {
+  readonly given?: Approval;
+  readonly who?: string;
+  readonly fault?: string;
+}
+
+/** Verifies each approval that the record counted (`approvalRule.got`). */
+function countedApprovals(
   decided: DecisionPredicate,
   { standing, notes }: GatheredStatements,
-  isBroken: boolean,
-): readonly Check[] {
-  const { approvalRule, requester, verdict, time, set, scope } = decided;
+): readonly Counted[] {
+  const { approvalRule, requester, time, set, scope } = decided;
   const { approvals: requirement } = standing;
-  if (requirement === undefined && approvalRule === undefined) return [];
-  if (requirement === undefined || approvalRule === undefined)
-    return decided.phase === 'check'
-      ? [{ name: 'approvals', holds: false, detail: 'the record was made under other rules for approvals' }]
-      : [];
+  if (requirement === undefined || approvalRule === undefined) return [];
   const { got, excluded } = approvalRule;
   const authors = excluded.filter(({ why }) => why === 'author').map(({ person }) => person);
   // `exclude` says why an approval must not count, for example because its signer requested or wrote the change.
@@ -86,7 +94,7 @@ function approvalChecks(
     policiesDigest: policiesDigestOf(decided),
     origin: { ...(requester && { requester }), authors },
   });
-  const results = got.map(({ digest, person, role, how }, index) => {
+  return got.map(({ digest, person, role, how }, index) => {
     const given = requirement.given.find(
       (one) => one.id === digest.sha256 && one.person === person && one.role === role,
     );
@@ -96,27 +104,63 @@ function approvalChecks(
       };
     const why = got.findIndex((one) => one.person === person) < index ? 'counted' : exclude(given);
     return why === undefined
-      ? { role, who: `${person}${identifiedBy(how)}` }
+      ? { given, who: `${person}${identifiedBy(how)}` }
       : { fault: `${person} ${EXCLUSION_PHRASES[why]}` };
   });
-  const roles = requirement.rules.map(({ role, count }) => {
-    const held = results.flatMap((one) => (one.role === role ? [one.who] : []));
-    const by = held.length === 0 ? '' : ` by ${held.join(', ')}`;
-    return {
-      isMet: held.length >= count,
-      text: `${held.length} of ${count} as ${JSON.stringify(role)}${by}`,
-    };
-  });
-  const faults = results.flatMap(({ fault }) => (fault === undefined ? [] : [fault]));
+}
+
+function quorumOf(
+  { role, count }: { readonly role: string; readonly count: number },
+  counted: readonly Counted[],
+) {
+  const held = counted.flatMap(({ given, who }) => (given?.role === role ? [who] : []));
+  const by = held.length === 0 ? '' : ` by ${held.join(', ')}`;
+  return { isMet: held.length >= count, text: `${held.length} of ${count} as ${JSON.stringify(role)}${by}` };
+}
+
+/** Whether all counted approvals are valid, and each required role has enough. `isBroken`: a break-glass holds. */
+function approvalChecks(
+  { approvalRule, verdict, phase }: DecisionPredicate,
+  { approvals: requirement }: StatementsInForce,
+  counted: readonly Counted[],
+  isBroken: boolean,
+): readonly Check[] {
+  if (requirement === undefined && approvalRule === undefined) return [];
+  if (requirement === undefined || approvalRule === undefined)
+    return phase === 'check'
+      ? [{ name: 'approvals', holds: false, detail: 'the record was made under other rules for approvals' }]
+      : [];
+  const roles = requiredRules(requirement.rules).map((rule) => quorumOf(rule, counted));
+  const faults = counted.flatMap(({ fault }) => (fault === undefined ? [] : [fault]));
   // A denial, or a change under break-glass, may lack approvals.
   const isMet = verdict !== 'allow' || isBroken || roles.every((one) => one.isMet);
   return [
     {
       name: 'approvals',
       holds: faults.length === 0 && isMet,
-      detail: [...roles.map(({ text }) => text), ...faults].join('; '),
+      detail: [...roles.map(({ text }) => text), ...faults].join('; ') || 'none are required',
     },
   ];
+}
+
+/** One result for each lift that names no break-glass: the Project must let its role lift this, and the role must have its count. */
+function liftChecks(
+  { process }: DecisionPredicate,
+  { approvals }: StatementsInForce,
+  counted: readonly Counted[],
+): readonly Check[] {
+  const check = ({ what, role }: Lift): Check => {
+    const rules = (approvals?.rules ?? []).filter((one) => one.role === role && one.lifts?.includes(what));
+    const freezes = what === 'freezes' ? (process?.freezes ?? []) : [];
+    const timely = counted.filter(({ given }) => given !== undefined && canLiftFreezes(given, freezes));
+    const quorums = rules.map((rule) => quorumOf(rule, timely));
+    return {
+      name: 'lifts',
+      holds: quorums.length > 0 && quorums.every(({ isMet }) => isMet),
+      detail: `${what}: ${quorums.map(({ text }) => text).join('; ') || `role ${JSON.stringify(role ?? '')} cannot lift this`}`,
+    };
+  };
+  return (process?.lifted ?? []).filter(({ breakGlass }) => breakGlass === undefined).map(check);
 }
 
 /** A person's signed rejection of the set invalidates a record only if that record is a pipeline's check with the verdict allow. */
@@ -189,7 +233,10 @@ function objectOf(id: string): { apiVersion: string; kind: string; namespace: st
 
 /** One result for each break-glass that the record names: it must have been active when the record was made, and hold for its requester. */
 function breakGlassChecks(decided: DecisionPredicate, { breakGlass }: StatementsInForce): readonly Check[] {
-  const ids = new Set(exceptionsOf(decided, 'warn').map(({ waiver }) => waiver));
+  const ids = new Set([
+    ...exceptionsOf(decided, 'warn').map(({ waiver }) => waiver),
+    ...liftingGlasses(decided.process),
+  ]);
   const time = Date.parse(decided.time);
   return [...ids].map((id) => {
     const glass = breakGlass.find((one) => one.id === id);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // An approved set is a verified change bundle: the objects that one record allows into an environment. The webhook compares admissions with
 // these plain values.
-import type { Freeze } from '../../process/facts.ts';
+import type { Freeze, Promotion, PromotionEvidence } from '../../process/facts.ts';
+import type { Lift } from '../../process/state.ts';
 import type { SetHeading } from '../../record/listing.ts';
 
 /** The steps of the check for a deliverer, in their order. A finding has the rule `delivery.<step>`. */
@@ -21,6 +22,12 @@ export interface ApprovedObject {
   readonly digest: string;
   /** The normal form as JSON. In a Secret, `data` and `stringData` are lists of key names. */
   readonly json: Uint8Array;
+}
+
+/** An exception with the people who have signed it: in a `role`, or in the break-glass for an `incident`. */
+export interface VerifiedLift extends Pick<Lift, 'what' | 'role'> {
+  readonly incident?: string;
+  readonly people: readonly string[];
 }
 
 /** A change bundle after verification, valid or not: see `refusal`, `startRefusal` and `revoked`. Times are RFC 3339 in UTC. */
@@ -49,13 +56,20 @@ export interface ApprovedSet {
   readonly images: ReadonlySet<string>;
   /** The people whose approvals counted. */
   readonly approvers: readonly string[];
+  /** The exceptions that people have signed for this set. */
+  readonly lifts?: readonly VerifiedLift[];
   /** The occurrences of freezes that signed approvals or a break-glass lift for this set. */
   readonly liftedFreezes?: readonly Freeze[];
+  /** The promotion as the verifier has computed it. A server drops it after the verification. */
+  readonly promotion?: Promotion;
+  /** The sets and records that the promotion rests on. The set does not start once one of them is revoked. */
+  readonly restsOn?: PromotionEvidence['revoked'];
   /** The signed bytes of the record. Only a server has them, for its web UI. */
   readonly statement?: Uint8Array;
   /** Set if the record never counts here: signature, ledger, verdict, scope, or objects that do not match. Nothing else in the set is proved then. */
   readonly refusal?: Refusal;
-  /** Set if the set may not be applied for the first time: a rejection, another Project or other policies, missing approvals, an ended key. */
+  /** Set if the set may not be applied for the first time: a rejection, another Project or other policies, missing approvals, an ended key,
+   * no promotion. */
   readonly startRefusal?: Refusal;
   /** Set if somebody has revoked the record, or an approval, waiver or break-glass that it needs. */
   readonly revoked?: Refusal;

@@ -13,6 +13,7 @@ import { contentInCluster } from '../scopes.ts';
 import { type BackingContext, backingOf, hasEndedKeys } from './backing.ts';
 import type { ChangeContent } from './files.ts';
 import { type InForce, inForceRefusal, withStaleAdvice } from './in_force.ts';
+import { type PromotionContext, verifiedPromotion } from './promotion.ts';
 import { CHECK_AGAIN, type ClaimedRecord, isRefusal, namespaceInId, provedDecision } from './record.ts';
 import { recordRevoked, setRejected } from './revoked.ts';
 import type { ApprovedSet, Refusal } from './set.ts';
@@ -58,7 +59,7 @@ export function refusedSet(
 }
 
 /** The settings that a verified record is compared with. The inherited `known` has the environment's revocations and rejections. */
-export interface ApprovedSetContext extends BackingContext, Pick<InForce, 'loads'> {
+export interface ApprovedSetContext extends BackingContext, PromotionContext, Pick<InForce, 'loads'> {
   /** The policies that the webhook evaluates now. Undefined if they are not loaded. */
   readonly policies: readonly PolicyInForce[] | undefined;
 }
@@ -77,6 +78,7 @@ export function approvedSet(
 ): ApprovedSet {
   const { id, time, scope, change } = decided;
   const backing = backingOf(decided, context);
+  const { refusal: unpromoted, ...promoted } = verifiedPromotion(content, decided, context);
   // A record is no more lenient than its approvals: if one of them binds the whole Project, so does the record.
   const { settingsDigest: _, ...whole } = decided;
   const startRefusal =
@@ -85,7 +87,12 @@ export function approvedSet(
     versionRefusal(content, context.environment) ??
     startRefusalOf(content, backing.bindsProject ? whole : decided, context) ??
     (backing.startRefusal &&
-      withStaleAdvice(backing.startRefusal, { time, projectDigest: decided.projectDigest?.sha256 }, context));
+      withStaleAdvice(
+        backing.startRefusal,
+        { time, projectDigest: decided.projectDigest?.sha256 },
+        context,
+      )) ??
+    unpromoted;
   const revoked = recordRevoked(decided, claimed.digest, context.known) ?? backing.revoked;
   // The signer of a record must not be able to make an approval last longer than its approver wanted.
   const startBy = Math.min(Date.parse(decided.startBy ?? '') || Date.parse(time), backing.endsAt);
@@ -99,6 +106,9 @@ export function approvedSet(
     ...contentInCluster(content),
     images: imagesOf(decided, content),
     approvers: backing.approvers,
+    ...promoted,
+    ...(backing.lifts && { lifts: backing.lifts }),
+    ...(backing.liftedFreezes && { liftedFreezes: backing.liftedFreezes }),
     ...(startRefusal && { startRefusal }),
     ...(revoked && { revoked }),
   };

@@ -93,16 +93,33 @@ function foreignNamespaceFault({ namespaces }: ApprovedSet, id: string): Refusal
 }
 
 /** Why a set may not be applied for the first time now. */
-export function startFault(
-  { startRefusal, startBy }: ApprovedSet,
-  { now, staleSource }: Situation,
-): Refusal | undefined {
+export function startFault(set: ApprovedSet, situation: Situation): Refusal | undefined {
+  const [{ startRefusal, startBy }, { now, staleSource }] = [set, situation];
   if (startRefusal !== undefined) return startRefusal;
   const remedy = 'run countersign check again, and publish the new bundle';
   // Every allow for an environment has a latest start. A record without one would never expire.
   if (startBy === undefined) return { message: 'it has no time by which it must be applied', remedy };
-  if (now.getTime() <= Date.parse(startBy)) return staleSource;
+  if (now.getTime() <= Date.parse(startBy)) return staleSource ?? promotionFault(set, situation);
   return { message: `it had to be applied by ${minuteOf(startBy)}`, remedy };
+}
+
+/** Why the soaks of a set no longer count: one of their sets has been revoked since the record was made, or the server cannot tell. */
+function promotionFault(
+  { restsOn = [] }: ApprovedSet,
+  { environment, earlier }: Situation,
+): Refusal | undefined {
+  if (restsOn.length === 0) return undefined;
+  if (earlier === undefined) return { message: 'the revocations of the earlier environments are unknown' };
+  const { revoked } = earlier.known(environment);
+  const lost = restsOn.find((one) =>
+    revoked.some(({ environment: name, digest }) => digest === one.digest && name === one.environment),
+  );
+  if (lost !== undefined)
+    return {
+      message: `its promotion rests on a set that was revoked in ${JSON.stringify(lost.environment)}`,
+      remedy: 'let a version pass the earlier environments again, and deploy that one',
+    };
+  return restsOn.some((one) => one.environment !== environment.name) ? earlier.stale(environment) : undefined;
 }
 
 /** A set with a newer record, and when it came into force. */

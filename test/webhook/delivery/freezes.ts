@@ -35,9 +35,9 @@ describe('a freeze in a protected environment', () => {
     expect((await world.apply(web())).findings.filter(({ result }) => result === 'fail')).toEqual([
       {
         ...{ rule: 'process.freeze', result: 'fail', severity: 'high', controls: [], notBefore: SALE.end },
-        message: 'environment "production" is frozen for "sale", until 2026-11-24T17:00Z',
-        remedy:
-          'apply the change then, or have "managers" approve it as "release" and deploy it again, or have "alice", "bob", "carol" break the glass',
+        message:
+          'the environment is frozen for "sale" since 2026-11-24T13:00:00Z; the change can pass from 2026-11-24T17:00:00Z; role "release" (1 of managers) or a break-glass (alice, bob, carol) can lift this',
+        remedy: expect.stringContaining('countersign approve --role release'),
       },
     ]);
     enter(world, 4);

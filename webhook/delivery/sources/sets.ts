@@ -128,7 +128,17 @@ export function openSetVerifier({ cache, takeStatement, isRevoked, warn }: SetVe
     result: Omit<VerificationSummary, 'summary'>,
   ): void {
     const summary = JSON.stringify(
-      set ? [set.refusal, set.startRefusal, set.revoked, set.approvers, set.startBy] : null,
+      set
+        ? [
+            set.refusal,
+            set.startRefusal,
+            set.revoked,
+            set.approvers,
+            set.startBy,
+            set.liftedFreezes,
+            set.restsOn,
+          ]
+        : null,
     );
     if (summary !== results.get(digest)?.summary) unsent.set(digest, set && forMainThread(set));
     results.set(digest, { ...result, summary });
@@ -217,7 +227,7 @@ const LONGEST_ID = 300;
  * Prepares a set for the main thread, and gives each object its own buffer. A refused set keeps only some ids for messages, because anybody
  * can publish a huge listing.
  */
-function forMainThread(set: ApprovedSet): ApprovedSet {
+function forMainThread({ promotion: _, ...set }: ApprovedSet): ApprovedSet {
   if (set.refusal === undefined) {
     const objects = [...set.objects].map(
       ([id, one]) => [id, { ...one, json: new Uint8Array(one.json) }] as const,
