@@ -6,6 +6,7 @@ import { oneLine } from '../../base/escape/log.ts';
 import { bytewise, firstFew } from '../../base/text.ts';
 import { writing } from '../../project/files/whole.ts';
 import { findInstallation } from '../../project/installation.ts';
+import { makeFolder } from '../../project/ledger/state.ts';
 import { PROJECT_FILE } from '../../project/project.ts';
 import { UsageError } from '../exit.ts';
 
@@ -24,6 +25,7 @@ export function writeTemplate(name: string, directory: string): readonly string[
     .sort(bytewise)
     .map((file) => ({ from: join(source, file), to: join(directory, file) }));
   refuseExisting(files.map(({ to }) => to));
+  makeFolder(directory);
   for (const { from, to } of files)
     writing(to, () => {
       mkdirSync(dirname(to), { recursive: true });

@@ -21,6 +21,7 @@ environments:
     tier: staging
     cluster: test
     namespaces: [$team]
+    breakGlass: {from: [managers]} # who acts in an emergency, and may revoke a change
   - name: $team/production
     tier: production
     cluster: live

@@ -160,6 +160,21 @@ export const SUITES: readonly Suite[] = [
     ],
     minutes: 18,
   }),
+  cluster({
+    name: 'an organisation: promotion, freezes and notifications',
+    parts: ['organisation'],
+    about: [
+      ...DELIVERY,
+      ...['engine/process', 'engine/config', 'project/process', 'webhook/api', 'cli/deploy', 'cli/verify'],
+      ...[
+        'examples/organisation',
+        'docs/guides/process.md',
+        'test/cluster/organisation',
+        'test/cluster/week',
+      ],
+    ],
+    minutes: 9,
+  }),
   {
     name: 'container image',
     command: suite('container'),
