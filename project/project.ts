@@ -11,6 +11,7 @@ import type { YamlReader } from '../engine/toolchain/yaml.ts';
 import { readSource } from './files/read.ts';
 import type { Host } from './host.ts';
 import type { Installation } from './installation.ts';
+import { surroundingsOf } from './surroundings.ts';
 
 /** A Project and the folder of its file. */
 export interface LoadedProject {
@@ -41,7 +42,7 @@ export function findProject(file: string | undefined, reader: YamlReader): Loade
   const path = file ?? (isThere(PROJECT_FILE) ? PROJECT_FILE : undefined);
   if (path === undefined) return undefined;
   const directory = dirname(resolve(path));
-  const project = readProject(readSource(path), reader);
+  const project = readProject(readSource(path), reader, surroundingsOf(path, reader));
   const policies = project.policies.map((policy) => ({
     ...policy,
     name: policy.path,

@@ -26,6 +26,7 @@ import { RENDER_FLAGS } from '../inputs/render_flags.ts';
 import { namespaceFor } from '../inputs/schema.ts';
 import { hostOf, type Io } from '../io.ts';
 import { withProgress } from '../output/progress.ts';
+import { renderedProject } from './render_project.ts';
 
 export const render: Command = {
   name: 'render',
@@ -34,6 +35,7 @@ export const render: Command = {
   details: [
     'PATH is the folder of a Helm chart (it holds Chart.yaml), a packed chart (.tgz), a Kustomize folder, a file, or a folder that is searched',
     'as check searches it. Findings of check have the line numbers of this output. It is the same output as that of helm template and kustomize\nbuild, without those programs: no cluster is asked. PATH may also be a remote chart: oci://HOST/PATH/NAME:VERSION, or its name with --repo.',
+    'If PATH is a Project, it prints that with its teams and minimums resolved, and with the origin of each value as a comment.',
   ].join('\n'),
   flags: {
     ...FILE_FLAG,
@@ -60,6 +62,11 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     throw new UsageError('exactly one path or --from FILE is required', 'countersign render PATH');
   const installation = findInstallation();
   const reader = openYamlReader(installation.toolchain);
+  const resolved = renderedProject(args, Object.keys(render.flags), reader);
+  if (resolved !== undefined) {
+    io.out(resolved);
+    return 0;
+  }
   const found = findProject(args.text('project'), reader);
   const environment = environmentFor(args, found?.project);
   const inputs = await withProgress(io, 'rendering', () =>

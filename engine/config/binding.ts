@@ -44,6 +44,9 @@ export const PROJECT_BINDINGS: Readonly<Record<string, Binding>> = {
     return entriesFor([...keys, ...listOf(at(trust, 'identities'))], own);
   },
   waivers: (rule) => nonEmpty(Object.entries(without(rule, ['from'])).sort(([a], [b]) => (a < b ? -1 : 1))),
+  // These are resolved into the environments before anything is bound.
+  include: 'free',
+  minimums: 'free',
   // These are checked when a signature is counted.
   login: 'free',
   people: 'free',

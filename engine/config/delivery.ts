@@ -108,3 +108,18 @@ const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600
 /** The milliseconds of a duration that the schema has checked, such as `10m`. */
 export const durationMs = (text: string): number =>
   Number(text.slice(0, -1)) * (UNIT_MS[text.slice(-1)] ?? 0);
+
+interface StartSettings {
+  readonly name?: string;
+  readonly tier: string;
+  readonly startWithin?: string;
+}
+
+const PRODUCTION_SECONDS = 8 * 3600;
+const MOST_SECONDS = 7 * 86_400;
+
+/** How many seconds after an allow the set may first be applied. Default: eight hours in production, otherwise seven days. */
+export function startSeconds({ tier, startWithin }: StartSettings): number {
+  if (startWithin === undefined) return tier === 'production' ? PRODUCTION_SECONDS : MOST_SECONDS;
+  return Math.min(durationMs(startWithin) / 1000, MOST_SECONDS);
+}

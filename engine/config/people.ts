@@ -148,6 +148,12 @@ export const personOfIdentity = (
 export const isAmong = ({ name, groups = [] }: Person, from: readonly string[]): boolean =>
   from.includes(name) || groups.some((group) => from.includes(group));
 
+/** The listed people behind each name of a person or a group. */
+export function membersOf(people: readonly Person[]): ReadonlyMap<string, readonly Person[]> {
+  const pairs = people.flatMap((person) => [person.name, ...(person.groups ?? [])].map((name) => ({ name, person })));
+  return new Map([...Map.groupBy(pairs, ({ name }) => name)].map(([name, all]) => [name, all.map(({ person }) => person)]));
+}
+
 /** The groups of the Project that the provider's groups fill. Their members need not be listed. */
 export const providerGroups = (login: LoginRule | undefined): readonly string[] =>
   Object.values(login?.groups?.map ?? {}).flat();

@@ -3,14 +3,14 @@
 import { hash } from 'node:crypto';
 import { isRecord } from '../../base/json/fields.ts';
 import { quotedList } from '../../base/text.ts';
-import { EngineError, type Problem } from '../error.ts';
-import { type Document, locate, readDocuments, type Source } from '../manifest/index.ts';
+import { EngineError } from '../error.ts';
+import type { Source } from '../manifest/index.ts';
 import { malformedName } from '../policy/namespaces/index.ts';
 import { canonicalBytes } from '../record/canonical.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
 import { actorFaults } from './actors.ts';
 import { settingsDigestsOf } from './binding.ts';
-import { durationMs } from './delivery.ts';
+import { startSeconds } from './delivery.ts';
 import { deployerFaults } from './deployers.ts';
 import { declaredTwice } from './duplicates.ts';
 import { allEnvironments } from './environments.ts';
@@ -18,10 +18,13 @@ import { exemptionFaults } from './exemptions.ts';
 import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
 import { peopleFaults } from './people.ts';
-import { validate } from './project.validate.js';
+import { processFaults } from './process_faults.ts';
+import { type FileFault, readProjectFile, refuseFaults, schemaFaults } from './file.ts';
+import { type MainFile, NO_SURROUNDINGS, type PlainProject, type ResolvedProject, resolveProject, type Surroundings } from './teams/resolve.ts';
+import { isDeepStrictEqual } from 'node:util';
 import { recordSourceFaults } from './record_sources.ts';
 import { retentionFaults } from './retention.ts';
-import { faultsBy } from './schema.ts';
+import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
 import { serverFaults, withServers } from './server.ts';
 import type { Project } from './shape.ts';
@@ -38,81 +41,61 @@ export type {
 } from './sections.ts';
 export type { Project };
 
-type ProjectDocument = Partial<Omit<Project, 'digest' | 'settingsDigests'>>;
-
-/** Says in words what the pattern of a duration wants. Only those patterns start with a number. */
-function withExample(message: string): string {
-  const pattern = /^must match pattern "(\^(?:\((?:0\|)?)?\[1-9\].*)"$/.exec(message)?.[1];
-  if (pattern === undefined) return message;
-  const examples = [...new Set(pattern.match(/[smhd]/g))].map((unit) => `5${unit}`);
-  return `must be a duration such as ${examples.join(' or ')}, and match pattern "${pattern}"`;
-}
+export { type Surroundings, startSeconds };
 
 /**
  * Reads a Project. Unknown keys are errors, because a misspelt key must not silently disable a check.
  * @throws {EngineError} PROJECT_SYNTAX | PROJECT_SCHEMA with one problem, line and column for each fault
  */
-export function readProject(source: Source, reader: YamlReader): Project {
-  const document = onlyDocument(source, reader);
-  // A failed `if` only repeats the fault of its branch.
-  const faults = faultsBy(validate)(document.value).filter(
-    ({ message }) => !/^must match "(?:then|else)"/.test(message),
-  );
-  const stated: unknown = document.value;
-  if (faults.length > 0 || !isProjectDocument(stated)) {
-    const problems = faults.map(
-      ({ pointer, message }): Problem => ({
-        message: withExample(message),
-        location: locate(source, document, pointer),
-      }),
-    );
-    throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, {
-      problems,
-      hint: 'docs/reference/countersign-yaml.md lists every key',
-    });
-  }
-  refuseMalformed(stated, source, document);
-  refuseAmbiguous(stated, source, document);
+export function readProject(source: Source, reader: YamlReader, surroundings = NO_SURROUNDINGS): Project {
+  const { stated, teamFiles, json } = readResolved(source, reader, surroundings);
   const project = withServers({
     ...stated,
     environments: stated.environments ?? [],
     unmapped: stated.unmapped ?? 'deny',
     policies: stated.policies ?? [],
-    digest: hash('sha256', canonicalBytes(document.json), 'hex'),
+    ...(teamFiles.length > 0 && { teamFiles }),
+    digest: hash('sha256', canonicalBytes(json), 'hex'),
     settingsDigests: settingsDigestsOf(stated),
   });
   return withSshKeys(project);
 }
 
-// The schema has already checked the shape. This function only tells the compiler.
-const isProjectDocument = (value: unknown): value is ProjectDocument => isRecord(value);
-
-function onlyDocument(source: Source, reader: YamlReader): Document {
-  let documents: readonly Document[];
-  try {
-    documents = readDocuments([source], reader);
-  } catch (cause) {
-    // Other errors are faults of the installation, not of the Project.
-    if (!(cause instanceof EngineError) || !cause.code.startsWith('INPUT_')) throw cause;
-    const { location, problems, message } = cause;
-    throw new EngineError(cause.code === 'INPUT_SHAPE' ? 'PROJECT_SCHEMA' : 'PROJECT_SYNTAX', message, {
-      cause,
-      problems,
-      ...(location === undefined ? {} : { location }),
-    });
-  }
-  const [first, second] = documents;
-  if (first === undefined || second !== undefined) {
-    throw new EngineError(
-      'PROJECT_SYNTAX',
-      `${JSON.stringify(source.name)} has ${documents.length} documents, but a Project must be exactly one`,
-    );
-  }
-  return first;
+/**
+ * Reads and validates a Project, with plain environments in the place of `include` and `minimums`. `json` is the text behind its digest,
+ * so the output of `render` has the same digest. @throws {EngineError} as `readProject`
+ */
+export function readResolved(
+  source: Source,
+  reader: YamlReader,
+  surroundings: Surroundings,
+): ResolvedProject & { readonly json: Uint8Array } {
+  const file = readProjectFile(source, reader);
+  const name = JSON.stringify(source.name);
+  const main: unknown = file.document.value;
+  refuseFaults(
+    schemaFaults(main).map((fault) => ({ file, ...fault })),
+    `${name} is not a Project`,
+    'docs/reference/countersign-yaml.md lists every key',
+  );
+  const resolved = resolveProject(file, isMainFile(main) ? main : {}, reader, surroundings);
+  const { stated, originOf } = resolved;
+  const located = (faults: readonly SchemaFault[]): readonly FileFault[] =>
+    faults.map(({ pointer, message }) => ({ ...originOf(pointer), message }));
+  refuseFaults(located(malformedIn(stated)), `${name} is not a Project`);
+  // Otherwise the order of contradicting settings would decide which one applies.
+  const contradictions = [...declaredTwice(stated), ...peopleFaults(stated), ...retentionFaults(stated)];
+  refuseFaults(located(contradictions), `${name} is ambiguous`);
+  // The file's own JSON keeps integers of 64 bits exact.
+  const json = isDeepStrictEqual(stated, main) ? file.document.json : Buffer.from(JSON.stringify(stated));
+  return { ...resolved, json };
 }
 
-/** Refuses values that fit the schema but are invalid, such as malformed globs, dates and selectors. They could silently disable rules. */
-function refuseMalformed(stated: ProjectDocument, source: Source, document: Document): void {
+// The schema has already checked the shape. This function only tells the compiler.
+const isMainFile = (value: unknown): value is MainFile => isRecord(value);
+
+/** Finds values that fit the schema but are invalid, such as malformed globs, dates and selectors. They could silently disable rules. */
+function malformedIn(stated: PlainProject): readonly SchemaFault[] {
   const globs = (stated.policies ?? []).flatMap(({ namespaces = [] }, index) => {
     const malformed = malformedName(namespaces);
     if (malformed === undefined) return [];
@@ -120,7 +103,7 @@ function refuseMalformed(stated: ProjectDocument, source: Source, document: Docu
     const message = `${JSON.stringify(malformed)} is not a valid glob`;
     return [{ message, pointer }];
   });
-  const problems = [
+  return [
     ...globs,
     ...exemptionFaults(stated),
     ...selectorFaults(stated),
@@ -131,18 +114,8 @@ function refuseMalformed(stated: ProjectDocument, source: Source, document: Docu
     ...sshFaults(stated),
     ...deployerFaults(stated),
     ...serverFaults(stated),
-  ].map(({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }));
-  if (problems.length > 0)
-    throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is not a Project`, { problems });
-}
-
-/** Refuses contradicting settings, because otherwise their order would decide which one applies. */
-function refuseAmbiguous(stated: ProjectDocument, source: Source, document: Document): void {
-  const problems = [...declaredTwice(stated), ...peopleFaults(stated), ...retentionFaults(stated)].map(
-    ({ message, pointer }): Problem => ({ message, location: locate(source, document, pointer) }),
-  );
-  if (problems.length > 0)
-    throw new EngineError('PROJECT_SCHEMA', `${JSON.stringify(source.name)} is ambiguous`, { problems });
+    ...processFaults(stated),
+  ];
 }
 
 /** Finds an environment by name. @throws {EngineError} ENVIRONMENT_UNKNOWN with the names of all environments */
@@ -191,11 +164,3 @@ export function projectIn(cluster: string | undefined, project: Project): Projec
   return { ...project, environments, ...(elsewhere.length > 0 && { elsewhere }) };
 }
 
-const PRODUCTION_SECONDS = 8 * 3600;
-const MOST_SECONDS = 7 * 86_400;
-
-/** How many seconds after an allow the set may first be applied. Default: eight hours in production, otherwise seven days. */
-export function startSeconds({ tier, startWithin }: Environment): number {
-  if (startWithin === undefined) return tier === 'production' ? PRODUCTION_SECONDS : MOST_SECONDS;
-  return Math.min(durationMs(startWithin) / 1000, MOST_SECONDS);
-}

@@ -44,9 +44,10 @@ export function packProject(
 
 /** The local files that the Project refers to, and its lock file. Policy bundles in a registry are left out: the server pulls them. */
 export function namedFiles(found: LoadedProject, reader: YamlReader): readonly string[] {
-  const { policies, environments, registries = [], issuers = [] } = found.project;
+  const { policies, environments, registries = [], issuers = [], teamFiles = [] } = found.project;
   const folder = statementsFolder(found);
   return [
+    ...teamFiles,
     ...policies.flatMap(({ path, data = [] }) => [...policyFiles(path, reader), ...data]),
     ...(folder === undefined ? [] : statementFiles(folder, true).map(({ name }) => name)),
     ...[join(found.directory, 'countersign.lock')].filter((path) => existsSync(path)),

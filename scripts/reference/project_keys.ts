@@ -74,12 +74,16 @@ function allowedValues(schema: Schema): string {
 /** The schema of the value itself, or of each entry if the value is a list. */
 function valueSchema(schema: Schema): Schema {
   const whole = resolved(schema.else ?? schema);
-  return whole.items === undefined ? whole : resolved(whole.items);
+  if (whole.items === undefined) return whole;
+  const isEntry = whole.items.else?.$ref !== undefined;
+  return resolved((isEntry && whole.items.else) || whole.items);
 }
 
 /** Merges a schema with the definition that it refers to. Its own description wins. */
 function resolved(schema: Schema): Schema {
   if (schema.$ref === undefined) return schema;
+  // A minimum repeats keys of an environment. Without a description they are only named.
+  if (schema.$ref.includes('/properties/')) return {};
   const definition = ROOT.$defs?.[schema.$ref.replace('#/$defs/', '')];
   if (definition === undefined) throw new Error(`the schema of the Project does not define ${schema.$ref}`);
   return { ...resolved(definition), ...schema };
