@@ -6,6 +6,7 @@ import { endOfExemption } from '../../engine/config/exemptions.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import type { Enforce } from '../../engine/evaluate/decide/enforcement.ts';
 import type { Diagnosis } from '../../webhook/index.ts';
+import { examineFreezes } from './freezes.ts';
 import { examineProtection } from './protection.ts';
 
 /** Today, and how many days ahead a date is reported. */
@@ -17,6 +18,7 @@ export interface Horizon {
 export const examineProject = (project: Project, horizon: Horizon): readonly Diagnosis[] => [
   examineSettings(project),
   ...examineProtection(project),
+  ...examineFreezes(project, horizon.now),
   ...examineExemptions(project, horizon),
   ...examineDates(project, horizon),
 ];

@@ -13,7 +13,7 @@ import type { WriteRequest } from './actor/request.ts';
 import { catalogueOf } from './catalogue.ts';
 import { checkDelivery, deliveryContextOf } from './check.ts';
 import { type DeliveryFinding, isDenial } from './findings.ts';
-import { actOf, isStopping, MANUAL } from './on_call/acts.ts';
+import { actOf, isStopping } from './on_call/acts.ts';
 import type { ServerAccount } from './reader.ts';
 import { emptyTimeline } from './timeline/timeline.ts';
 
@@ -51,11 +51,9 @@ export async function goesOnInFreeze(request: WriteRequest, frozen: FrozenContex
 /** Whether the controller of CronJobs could have made this Job from its stored CronJob. */
 async function isRunOfCronJob(request: WriteRequest, frozen: FrozenContext): Promise<boolean> {
   const [username = ''] = usersOf('cronjob-controller');
-  const { name, mutations } = frozen.environment;
-  const annotations = [...(mutations?.annotations ?? []), MANUAL[0]];
   const derived = await derive(
     { ...request, user: { ...request.user, username } },
-    { project: {}, environment: { name, mutations: { ...mutations, annotations } } },
+    { project: {}, environment: frozen.environment },
     frozen.stored,
   );
   return derived !== undefined && !derived.findings.some(isDenial);

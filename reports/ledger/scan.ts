@@ -47,6 +47,7 @@ export type OnProgress = (progress: { readonly done: number; readonly total: num
 /** The entries that a ledger had when it was opened. Its functions reject with {AttestError} LEDGER_UNAVAILABLE | LEDGER_CORRUPT */
 export interface LedgerView {
   readonly size: number;
+  readonly place: LedgerLocation;
   readonly lists: FindList;
   /** Whether a rule of retention has removed an entry. */
   isRemoved(entry: number): boolean;
@@ -105,6 +106,7 @@ export async function withLedger<T>(
     }
     const ledger: LedgerView = {
       size,
+      place,
       lists: listsIn(place.state),
       isRemoved: (entry) => removedBy(entry) !== undefined,
       scan: (span, visit) => scan(all(), span, visit),

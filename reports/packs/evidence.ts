@@ -26,6 +26,7 @@ import type { LedgerView } from '../ledger/scan.ts';
 import type { ReportTrust } from '../ledger/trust.ts';
 import { flagsOf } from '../ledger/verify.ts';
 import { unsignedLines, waivedLine } from '../rules/waived.ts';
+import { packChanges } from './changes.ts';
 import { deliveryFiles, deliveryPath, driftLines, gapLines, provedText } from './delivery.ts';
 import { keyFileOf, type OutFile, recordFiles, trustFiles } from './proofs.ts';
 
@@ -78,13 +79,15 @@ export async function packEvidence(
     ...[...gaps, ...drift].flatMap(({ statements }) => statements),
   ];
   const pack = { framework, span, evidence, environments, records, failing, applied, gaps, drift, given };
+  const changes = await packChanges(records, ledger.place);
   const page = packPage({ assessment, decisions: statesOf(pack), isSigned, example });
   const files = [
     { path: 'index.html', text: page },
     { path: 'controls.csv', text: controlsCsv(assessment) },
     { path: 'index.json', text: indexText(pack) },
-    { path: 'report.md', text: reportText(pack) },
+    { path: 'report.md', text: reportText(pack, changes.lines) },
     ...records.flatMap((record) => recordFiles(join('records', record.decision.id), record)),
+    ...changes.files,
     ...deliveryFiles(stated),
     ...trustFiles(given),
   ];
@@ -172,17 +175,10 @@ function indexText({
 }
 
 /** `report.md`: the totals, each control's status and rules, and how to verify. Revoked records are left out of the verdict counts. */
-function reportText({
-  framework,
-  span,
-  evidence,
-  environments,
-  records,
-  failing,
-  gaps,
-  drift,
-  given,
-}: Pack): string {
+function reportText(
+  { framework, span, evidence, environments, records, failing, gaps, drift, given }: Pack,
+  aboutChanges: readonly string[],
+): string {
   const revocations = revocationsIn(records, given);
   const standing = records.filter((record) => !revocations.revokes(record));
   const verdicts = (verdict: string): number =>
@@ -198,6 +194,7 @@ function reportText({
     ...failing.map(({ decision }) => `\n**The record of ${decision.id} does not hold.**`),
     ...gapLines(gaps),
     ...driftLines(drift),
+    ...aboutChanges,
     ...evidence.flatMap(({ id, title, rules }) => [
       '',
       `## ${markdownText(id)}: ${markdownText(title)}`,

@@ -14,6 +14,7 @@ import type { LedgerView } from '../ledger/scan.ts';
 import type { ReportTrust } from '../ledger/trust.ts';
 import { checksOf, flagsOf } from '../ledger/verify.ts';
 import { unsignedLines, waivedLine } from '../rules/waived.ts';
+import { packChanges } from './changes.ts';
 import { deliveryFiles, driftLines, gapLines, provedText } from './delivery.ts';
 import { admissionsAfter, sampledChangePage } from './page.ts';
 import {
@@ -141,9 +142,11 @@ export async function drawSample(
     ...drawn.flatMap(({ applied }) => applied),
     ...[...gaps, ...drift].flatMap(({ statements }) => statements),
   ];
+  const changes = await packChanges(records, ledger.place);
   const whole = [
-    { path: 'index.md', text: indexPage(summary) },
+    { path: 'index.md', text: indexPage(summary, changes.lines) },
     ...files,
+    ...changes.files,
     ...deliveryFiles(stated),
     ...trustFiles(given),
   ];
@@ -165,7 +168,10 @@ interface Summary {
   readonly drift: readonly ShownDrift[];
 }
 
-function indexPage({ asked, within, population, drawn, failing, reconciled, gaps, drift }: Summary): string {
+function indexPage(
+  { asked, within, population, drawn, failing, reconciled, gaps, drift }: Summary,
+  aboutChanges: readonly string[],
+): string {
   const { pattern, span, seed, count } = asked;
   const bad = new Set(failing);
   return `${[
@@ -187,6 +193,7 @@ function indexPage({ asked, within, population, drawn, failing, reconciled, gaps
     ),
     ...gapLines(gaps),
     ...driftLines(drift),
+    ...aboutChanges,
     '',
     '## The population and the list of changes',
     '',

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // An approved set is a verified change bundle: the objects that one record allows into an environment. The webhook compares admissions with
 // these plain values.
+import type { Liftable } from '../../config/process.ts';
 import type { Freeze, Promotion, PromotionEvidence } from '../../process/facts.ts';
-import type { Lift } from '../../process/state.ts';
 import type { SetHeading } from '../../record/listing.ts';
 
 /** The steps of the check for a deliverer, in their order. A finding has the rule `delivery.<step>`. */
@@ -25,7 +25,9 @@ export interface ApprovedObject {
 }
 
 /** An exception with the people who have signed it: in a `role`, or in the break-glass for an `incident`. */
-export interface VerifiedLift extends Pick<Lift, 'what' | 'role'> {
+export interface VerifiedLift {
+  readonly what: Liftable;
+  readonly role?: string;
   readonly incident?: string;
   readonly people: readonly string[];
 }

@@ -194,6 +194,7 @@ describe.each<Partial<Environment>>([{ require: ['policy'] }, { enforceRecord: '
         }));
         return world.send(web(), { operation: 'UPDATE', subResource: 'scale', oldObject, object }, { user });
       };
+      const create = (object: Thing) => world.send(object, { operation: 'CREATE', object }, { user: 'ann' });
       const restarted = JSON.parse(JSON.stringify(web()));
       restarted.spec.template.metadata.annotations = { 'kubectl.kubernetes.io/restartedAt': SALE.start };
       const controller = (name: string): string => `system:serviceaccount:kube-system:${name}`;
@@ -205,7 +206,7 @@ describe.each<Partial<Environment>>([{ require: ['policy'] }, { enforceRecord: '
         secret: () => world.apply(secret({ a: 'AA==' }), DRY),
         scale: () => scale('ci'),
         'pod with an owner': () => world.apply(POD, DRY),
-        'other job on call': () => world.apply(run('2'), { user: 'ann', ...DRY }),
+        'other job on call': () => create(run('2')),
         unchanged: () => world.apply(web(), DRY),
         restart: () => world.apply(restarted, DRY),
         status: () => world.apply({ ...web(), status: { replicas: 1 } }, DRY),
@@ -214,7 +215,7 @@ describe.each<Partial<Environment>>([{ require: ['policy'] }, { enforceRecord: '
         autoscaler: () => scale(controller('horizontal-pod-autoscaler')),
         operator: () => world.apply(secret({ a: 'AA==' }), { user: 'issuer', ...DRY }),
         'scale on call': () => scale('ann'),
-        'job on call': () => world.apply(run('1'), { user: 'ann', ...DRY }),
+        'job on call': () => create(run('1')),
       };
       const stopped = async (): Promise<readonly string[]> => {
         const names: string[] = [];
