@@ -22,6 +22,7 @@ export type DiagnosisSubject =
   | 'dependencies'
   | 'other-webhooks'
   | 'require'
+  | 'freezes'
   | 'enrolment'
   | 'sources'
   | 'reading'
