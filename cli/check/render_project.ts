@@ -4,8 +4,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { readResolved } from '../../engine/config/project.ts';
 import { projectText } from '../../engine/config/teams/print.ts';
-import { tryReadDocuments } from '../../engine/manifest/index.ts';
-import { textField } from '../../engine/manifest/index.ts';
+import { textField, tryReadDocuments } from '../../engine/manifest/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { readSource } from '../../project/files/read.ts';
 import { isThere, PROJECT_FILE } from '../../project/project.ts';
@@ -14,7 +13,11 @@ import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 
 /** The resolved Project, or undefined if the path of the command names something else. @throws {UsageError} for a flag of manifests */
-export function renderedProject(args: Args, flags: readonly string[], reader: YamlReader): string | undefined {
+export function renderedProject(
+  args: Args,
+  flags: readonly string[],
+  reader: YamlReader,
+): string | undefined {
   const [path] = args.positionals;
   if (path === undefined || !isThere(path) || !isProject(path, reader)) return undefined;
   const flag = flags.find((name) => args.has(name));
@@ -24,7 +27,8 @@ export function renderedProject(args: Args, flags: readonly string[], reader: Ya
 }
 
 function isProject(path: string, reader: YamlReader): boolean {
-  if (!/\.(?:ya?ml|json)$/.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  if (!/\.(?:ya?ml|json)$/.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    return false;
   if (basename(path) === PROJECT_FILE) return true;
   const source = readSource(path);
   if (!Buffer.from(source.bytes).includes('countersign.dev/v1alpha1')) return false;

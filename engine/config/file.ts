@@ -73,7 +73,9 @@ export const lineOf = (origin: Origin): string => `${origin.file.source.name}:${
  */
 export function refuseFaults(faults: readonly FileFault[], message: string, hint?: string): void {
   if (faults.length === 0) return;
-  const distinct = new Map(faults.map((one) => [[one.file.source.name, one.pointer, one.message].join(), one]));
+  const distinct = new Map(
+    faults.map((one) => [[one.file.source.name, one.pointer, one.message].join(), one]),
+  );
   const problems = [...distinct.values()].map((one) => ({ message: one.message, location: locationOf(one) }));
   throw new EngineError('PROJECT_SCHEMA', message, { problems, ...(hint !== undefined && { hint }) });
 }

@@ -150,8 +150,12 @@ export const isAmong = ({ name, groups = [] }: Person, from: readonly string[]):
 
 /** The listed people behind each name of a person or a group. */
 export function membersOf(people: readonly Person[]): ReadonlyMap<string, readonly Person[]> {
-  const pairs = people.flatMap((person) => [person.name, ...(person.groups ?? [])].map((name) => ({ name, person })));
-  return new Map([...Map.groupBy(pairs, ({ name }) => name)].map(([name, all]) => [name, all.map(({ person }) => person)]));
+  const pairs = people.flatMap((person) =>
+    [person.name, ...(person.groups ?? [])].map((name) => ({ name, person })),
+  );
+  return new Map(
+    [...Map.groupBy(pairs, ({ name }) => name)].map(([name, all]) => [name, all.map(({ person }) => person)]),
+  );
 }
 
 /** The groups of the Project that the provider's groups fill. Their members need not be listed. */

@@ -10,7 +10,11 @@ import type { Environment } from './sections.ts';
 type Named = ReadonlyMap<string, Environment>;
 
 /** The mistakes of all environments. `from` must have full names. */
-export function processFaults({ environments = [] }: { readonly environments?: readonly Environment[] }): readonly SchemaFault[] {
+export function processFaults({
+  environments = [],
+}: {
+  readonly environments?: readonly Environment[];
+}): readonly SchemaFault[] {
   const named: Named = new Map(environments.map((one) => [one.name, one]));
   const cycles = cyclesIn(named);
   // Most environments get their freezes from a minimum, and so share them.
@@ -31,7 +35,11 @@ export function processFaults({ environments = [] }: { readonly environments?: r
 const faultAt = (pointer: string, message: string | false | undefined): readonly SchemaFault[] =>
   message ? [{ pointer, message }] : [];
 
-function promotionFaults({ promotion }: Environment, named: Named, cycle?: readonly string[]): readonly SchemaFault[] {
+function promotionFaults(
+  { promotion }: Environment,
+  named: Named,
+  cycle?: readonly string[],
+): readonly SchemaFault[] {
   if (promotion === undefined) return [];
   const { from, metrics = [] } = promotion;
   return [
@@ -55,7 +63,10 @@ function metricFaults(metric: MetricRule, from: readonly string[], pointer: stri
   const { below = Infinity, above = -Infinity } = metric;
   const other = metric.from?.find((name) => !from.includes(name));
   return [
-    ...faultAt(pointer, (metric.below ?? metric.above) === undefined && 'a metric requires "below" or "above"'),
+    ...faultAt(
+      pointer,
+      (metric.below ?? metric.above) === undefined && 'a metric requires "below" or "above"',
+    ),
     ...faultAt(`${pointer}/below`, below <= above && `no value is below ${below} and above ${above}`),
     ...faultAt(`${pointer}/query`, queryFault(metric)),
     ...faultAt(`${pointer}/from`, other && `${JSON.stringify(other)} is missing in "from" of the promotion`),
@@ -64,7 +75,8 @@ function metricFaults(metric: MetricRule, from: readonly string[], pointer: stri
 
 function notifyFault({ to, url, secret }: NotifyRule): string | undefined {
   if (`${url}${secret}`.includes('$')) return '$TEAM requires a minimum, or a name such as $team/production';
-  if (to === 'webhook') return secret === undefined ? 'a webhook requires "secret", which signs its messages' : undefined;
+  if (to === 'webhook')
+    return secret === undefined ? 'a webhook requires "secret", which signs its messages' : undefined;
   return secret === undefined ? undefined : 'only a webhook takes "secret"';
 }
 

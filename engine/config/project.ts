@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads and validates the Project (`countersign.yaml`): the one file that configures environments, policies, trust and people.
 import { hash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { isRecord } from '../../base/json/fields.ts';
 import { quotedList } from '../../base/text.ts';
 import { EngineError } from '../error.ts';
@@ -15,13 +16,11 @@ import { deployerFaults } from './deployers.ts';
 import { declaredTwice } from './duplicates.ts';
 import { allEnvironments } from './environments.ts';
 import { exemptionFaults } from './exemptions.ts';
+import { type FileFault, readProjectFile, refuseFaults, schemaFaults } from './file.ts';
 import { inventoryFaults } from './inventory.ts';
 import { selectorFaults } from './namespaces.ts';
 import { peopleFaults } from './people.ts';
 import { processFaults } from './process_faults.ts';
-import { type FileFault, readProjectFile, refuseFaults, schemaFaults } from './file.ts';
-import { type MainFile, NO_SURROUNDINGS, type PlainProject, type ResolvedProject, resolveProject, type Surroundings } from './teams/resolve.ts';
-import { isDeepStrictEqual } from 'node:util';
 import { recordSourceFaults } from './record_sources.ts';
 import { retentionFaults } from './retention.ts';
 import type { SchemaFault } from './schema.ts';
@@ -29,6 +28,14 @@ import type { Environment } from './sections.ts';
 import { serverFaults, withServers } from './server.ts';
 import type { Project } from './shape.ts';
 import { sshFaults, withSshKeys } from './ssh.ts';
+import {
+  type MainFile,
+  NO_SURROUNDINGS,
+  type PlainProject,
+  type ResolvedProject,
+  resolveProject,
+  type Surroundings,
+} from './teams/resolve.ts';
 import { uiFaults } from './ui.ts';
 
 export type {
@@ -163,4 +170,3 @@ export function projectIn(cluster: string | undefined, project: Project): Projec
   const environments = project.environments.filter(isHere);
   return { ...project, environments, ...(elsewhere.length > 0 && { elsewhere }) };
 }
-

@@ -3,7 +3,16 @@
 import { SEVERITIES } from '../../evaluate/decide/finding.ts';
 import { durationMs, isProtected, startSeconds } from '../delivery.ts';
 import type { Environment } from '../sections.ts';
-import { addedUp, itemsOf, type Layer, type Merge, refuse, settingsOf, strictest, withDefaults } from './layer.ts';
+import {
+  addedUp,
+  itemsOf,
+  type Layer,
+  type Merge,
+  refuse,
+  settingsOf,
+  strictest,
+  withDefaults,
+} from './layer.ts';
 import { mergePromotion } from './promotion.ts';
 import { mergeRoles } from './roles.ts';
 import { bringsRules, mergeRules, strictestOf } from './rules.ts';
@@ -11,8 +20,16 @@ import { bringsRules, mergeRules, strictestOf } from './rules.ts';
 /** The environment that its layers stand for. Weaker values are reported, and the result is then of no use. */
 export function mergeLayers(merge: Merge): Environment {
   if (merge.layers.length === 1) return { ...merge.main, ...mergePromotion(merge) };
-  const freezes = addedUp(merge, '/freezes', itemsOf(merge, '/freezes', (values) => values.freezes));
-  const notify = addedUp(merge, '/notify', itemsOf(merge, '/notify', (values) => values.notify));
+  const freezes = addedUp(
+    merge,
+    '/freezes',
+    itemsOf(merge, '/freezes', (values) => values.freezes),
+  );
+  const notify = addedUp(
+    merge,
+    '/notify',
+    itemsOf(merge, '/notify', (values) => values.notify),
+  );
   return {
     ...merge.main,
     ...inputsOf(merge),
@@ -63,7 +80,11 @@ interface OrderedKey {
 const always: OrderedKey['reliesOn'] = (_merge, { kind }) => (kind === 'main' ? '' : undefined);
 
 /** A key with two values, of which the default is the stricter one. */
-const strictByDefault = (key: keyof Environment, strict: string, reliesOn: OrderedKey['reliesOn']): OrderedKey => ({
+const strictByDefault = (
+  key: keyof Environment,
+  strict: string,
+  reliesOn: OrderedKey['reliesOn'],
+): OrderedKey => ({
   key,
   fallback: () => strict,
   rank: (value) => Number(value === strict),
@@ -83,7 +104,12 @@ const ORDERED_KEYS: readonly OrderedKey[] = [
     layer.values.approvals === undefined ? always(merge, layer) : '/approvals',
   ),
   strictByDefault('callers', 'verified', always),
-  { key: 'implicitDeletes', fallback: () => 'allow', rank: (value) => Number(value === 'deny'), reliesOn: always },
+  {
+    key: 'implicitDeletes',
+    fallback: () => 'allow',
+    rank: (value) => Number(value === 'deny'),
+    reliesOn: always,
+  },
   { key: 'legalHold', fallback: () => false, rank: Number, reliesOn: always },
   { key: 'keepYears', fallback: () => Infinity, rank: Number, reliesOn: always },
   {
@@ -118,13 +144,16 @@ function orderedOf(merge: Merge): Partial<Environment> {
 /** Accepted findings warn in a check, as those of `--against` do. So a minimum with rules must permit the latter. */
 function refuseAccepted(merge: Merge): void {
   for (const own of settingsOf(merge, 'accepted'))
-    for (const layer of merge.layers.filter(({ kind, values }) => kind === 'minimum' && values.against !== 'allow')) {
+    for (const layer of merge.layers.filter(
+      ({ kind, values }) => kind === 'minimum' && values.against !== 'allow',
+    )) {
       const path = bringsRules(merge, layer);
       if (path !== undefined)
         refuse(
           merge,
           [own, { value: undefined, layer, path }],
-          (line) => `accepted findings weaken the rules that ${line} requires: that minimum needs "against: allow"`,
+          (line) =>
+            `accepted findings weaken the rules that ${line} requires: that minimum needs "against: allow"`,
         );
     }
 }

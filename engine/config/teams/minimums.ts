@@ -45,8 +45,11 @@ export function minimumsOf(
     for (const one of [...new Set(byName ?? environments)].filter((each) => fits(match, each))) {
       const team = isForTeams ? teamOf(one) : undefined;
       const isPlain = team !== undefined && /^[-a-z0-9]+$/.test(team);
-      if (isForTeams && !isPlain) refuse('', `this minimum uses $team, but ${JSON.stringify(one.name)} has no team`);
-      layers.get(one)?.push({ kind: 'minimum', file, pointer, values: isPlain ? parseJson(forTeam(text, team)) : values });
+      if (isForTeams && !isPlain)
+        refuse('', `this minimum uses $team, but ${JSON.stringify(one.name)} has no team`);
+      layers
+        .get(one)
+        ?.push({ kind: 'minimum', file, pointer, values: isPlain ? parseJson(forTeam(text, team)) : values });
     }
   }
   return layers;
@@ -62,7 +65,7 @@ function namesIn(environments: readonly Environment[]): (pattern: string) => rea
   const firstPart = (name: string): string => name.split('/', 1)[0] ?? '';
   const groups = Map.groupBy(environments, ({ name }) => firstPart(name));
   return (pattern) =>
-    (isPattern(firstPart(pattern)) ? environments : (groups.get(firstPart(pattern)) ?? [])).filter(({ name }) =>
-      matchesGlob(pattern, name),
+    (isPattern(firstPart(pattern)) ? environments : (groups.get(firstPart(pattern)) ?? [])).filter(
+      ({ name }) => matchesGlob(pattern, name),
     );
 }

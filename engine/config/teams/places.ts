@@ -30,14 +30,23 @@ export function placesOf(
   const written = new Set(entries.map(({ name }) => name));
   return entries.flatMap((entry, index) => {
     const pointer = `/environments/${index}`;
-    const place = (values: Environment): Place => ({ kind: 'main', file, pointer, values: withNamespaces(values) });
+    const place = (values: Environment): Place => ({
+      kind: 'main',
+      file,
+      pointer,
+      values: withNamespaces(values),
+    });
     if (!entry.name.startsWith('$team/')) {
       if (entry.namespaces?.some(namesTeam))
         report({ file, pointer, message: '$team requires a name such as $team/production' });
       return [place(entry)];
     }
     if (teams.length === 0)
-      report({ file, pointer, message: '$team stands for the teams of "include": add "teams: [NAME, …]" there' });
+      report({
+        file,
+        pointer,
+        message: '$team stands for the teams of "include": add "teams: [NAME, …]" there',
+      });
     const text = JSON.stringify(entry);
     return teams
       .filter((team) => !written.has(forTeam(entry.name, team)))

@@ -15,14 +15,23 @@ export function projectText({ stated, originOf }: ResolvedProject): string {
 
   /** The lines of a value below its key or dash. A list of plain values takes one line, if they all come from one. */
   function linesOf(head: string, value: unknown, pointer: string): readonly string[] {
-    const children = childrenOf(value).map(([key, child]) => ({ key, child, at: `${pointer}/${escapeStep(key)}` }));
+    const children = childrenOf(value).map(([key, child]) => ({
+      key,
+      child,
+      at: `${pointer}/${escapeStep(key)}`,
+    }));
     const line = (text: string, at: string): readonly string[] => [`${head} ${text}  # ${lineAt(at)}`];
     const [first] = children;
     if (first === undefined) return line(scalar(value), pointer);
     const isList = Array.isArray(value);
-    if (isList && children.every(({ child, at }) => typeof child !== 'object' && lineAt(at) === lineAt(first.at)))
+    if (
+      isList &&
+      children.every(({ child, at }) => typeof child !== 'object' && lineAt(at) === lineAt(first.at))
+    )
       return line(`[${value.map(scalar).join(', ')}]`, first.at);
-    const [top = '', ...rest] = children.flatMap(({ key, child, at }) => linesOf(isList ? '-' : `${scalar(key)}:`, child, at));
+    const [top = '', ...rest] = children.flatMap(({ key, child, at }) =>
+      linesOf(isList ? '-' : `${scalar(key)}:`, child, at),
+    );
     const indented = (lines: readonly string[]): readonly string[] => lines.map((one) => `  ${one}`);
     return head === '-' ? [`- ${top}`, ...indented(rest)] : [head, ...indented([top, ...rest])];
   }
@@ -42,4 +51,7 @@ const PLAIN = /^(?!(?:y|n|yes|no|on|off|true|false|null)$)(?:[a-z][-\w./]*|\d+[s
 const scalar = (value: unknown): string =>
   typeof value === 'string' && PLAIN.test(value)
     ? value
-    : JSON.stringify(value).replace(/[\x7f-\x9f\u2028\u2029\ufeff]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
+    : JSON.stringify(value).replace(
+        /[\x7f-\x9f\u2028\u2029\ufeff]/g,
+        (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      );

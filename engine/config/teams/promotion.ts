@@ -3,7 +3,16 @@
 import { durationMs } from '../delivery.ts';
 import type { MetricRule } from '../process.ts';
 import type { Environment } from '../sections.ts';
-import { addedUp, fieldsOf, itemsOf, type Merge, refuse, type Setting, settingsOf, strictest } from './layer.ts';
+import {
+  addedUp,
+  fieldsOf,
+  itemsOf,
+  type Merge,
+  refuse,
+  type Setting,
+  settingsOf,
+  strictest,
+} from './layer.ts';
 
 export function mergePromotion(merge: Merge): Pick<Environment, 'promotion'> {
   const all = settingsOf(merge, 'promotion');
@@ -19,7 +28,10 @@ export function mergePromotion(merge: Merge): Pick<Environment, 'promotion'> {
   if (soak !== undefined) merge.note('/promotion/soak', soak);
   // A metric measures the environments of its own layer. Its Prometheus may know nothing of those that another layer adds.
   const listed = itemsOf(merge, '/promotion/metrics', ({ promotion }) =>
-    promotion?.metrics?.map((metric) => ({ ...metric, from: (metric.from ?? promotion.from ?? from).map(full) })),
+    promotion?.metrics?.map((metric) => ({
+      ...metric,
+      from: (metric.from ?? promotion.from ?? from).map(full),
+    })),
   );
   const metrics = [...Map.groupBy(listed, ({ value }) => value.name).values()].flatMap((same, index) =>
     mergeMetric(merge, same, `/promotion/metrics/${index}`, from),
@@ -39,7 +51,11 @@ function mergeMetric(
   const { name, prometheus, query } = first.value;
   for (const one of later)
     if (one.layer === first.layer || one.value.prometheus !== prometheus || one.value.query !== query)
-      refuse(merge, [one, first], (line) => `metric ${name} is already declared at ${line}: give it another name`);
+      refuse(
+        merge,
+        [one, first],
+        (line) => `metric ${name} is already declared at ${line}: give it another name`,
+      );
   const below = strictest(merge, `below of metric ${name}`, fieldsOf(same, 'below'), (value) => -value);
   const above = strictest(merge, `above of metric ${name}`, fieldsOf(same, 'above'), (value) => value);
   if (below !== undefined) merge.note(`${pointer}/below`, below);

@@ -56,15 +56,28 @@ export function resolveProject(
   const given = places.map(({ values }) => values);
   const floors = minimumsOf(file, minimums, given, report);
   const ofTeams = readTeams(includes, { reader, filesOf, places, report });
-  refuseFaults(faults, `${name} is not a Project`, 'docs/reference/countersign-yaml.md says what a team may write');
+  refuseFaults(
+    faults,
+    `${name} is not a Project`,
+    'docs/reference/countersign-yaml.md says what a team may write',
+  );
 
   const context = { ...contextOf(plain, given, rulesOf), report };
   const merged = (place: Place, note: Merge['note']): Environment => {
     const own: readonly Layer[] = [place, ofTeams.layers.get(place.values.name) ?? []].flat();
-    return mergeLayers({ ...context, layers: [...(floors.get(place.values) ?? []), ...own], main: place.values, note });
+    return mergeLayers({
+      ...context,
+      layers: [...(floors.get(place.values) ?? []), ...own],
+      main: place.values,
+      note,
+    });
   };
   const environments = places.map((place) => merged(place, () => undefined));
-  refuseFaults(faults, `${name} has settings that contradict a minimum`, 'remove the weaker value, or change the minimum');
+  refuseFaults(
+    faults,
+    `${name} has settings that contradict a minimum`,
+    'remove the weaker value, or change the minimum',
+  );
   return {
     stated: plain.environments === undefined ? plain : { ...plain, environments },
     teamFiles: ofTeams.files,
@@ -93,10 +106,15 @@ function contextOf(
     isWithin: (name, list) =>
       list.includes(name) ||
       (!open.includes(name) &&
-        members.get(name)?.every((person) => [person.name, ...(person.groups ?? [])].some((one) => list.includes(one))) === true),
+        members
+          .get(name)
+          ?.every((person) => [person.name, ...(person.groups ?? [])].some((one) => list.includes(one))) ===
+          true),
     fullName: (name, own) => {
       const team = name.includes('/') ? undefined : teamOf({ name: own });
-      return team === undefined || (names.has(name) && !names.has(`${team}/${name}`)) ? name : `${team}/${name}`;
+      return team === undefined || (names.has(name) && !names.has(`${team}/${name}`))
+        ? name
+        : `${team}/${name}`;
     },
   };
 }

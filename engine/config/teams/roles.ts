@@ -32,7 +32,11 @@ function mergeRole(merge: Merge, same: readonly Setting<ApprovalRule>[], pointer
   if (later.length === 0) return [first.value];
   const { role, lifts, imported } = first.value;
   for (const one of later.filter(({ value }) => `${value.lifts?.toSorted()}` !== `${lifts?.toSorted()}`))
-    refuse(merge, [one, first], (line) => `role ${role} has other lifts at ${line}: give this role another name`);
+    refuse(
+      merge,
+      [one, first],
+      (line) => `role ${role} has other lifts at ${line}: give this role another name`,
+    );
   const count = strictest(merge, `count of role ${role}`, fieldsOf(same, 'count'), (value) => value);
   if (count !== undefined) merge.note(`${pointer}/count`, count);
   const from = narrowest(merge, `from of role ${role}`, fieldsOf(same, 'from'), merge.isWithin);
@@ -41,7 +45,8 @@ function mergeRole(merge: Merge, same: readonly Setting<ApprovalRule>[], pointer
   const isNoWider = (value: unknown, floor: unknown): boolean =>
     value === 'none' || isDeepStrictEqual(value, floor);
   refuseWeaker(merge, `imported of role ${role}`, imports, isNoWider);
-  const isImported = imported !== undefined && imports.every(({ value }) => isDeepStrictEqual(value, imported));
+  const isImported =
+    imported !== undefined && imports.every(({ value }) => isDeepStrictEqual(value, imported));
   return [
     {
       role,
@@ -71,7 +76,8 @@ function narrowest<T>(
   all: readonly Setting<readonly T[]>[],
   isWithin: (one: T, list: readonly T[]) => boolean,
 ): Setting<readonly T[]> | undefined {
-  const isNoWider = (list: readonly T[], floor: readonly T[]): boolean => list.every((one) => isWithin(one, floor));
+  const isNoWider = (list: readonly T[], floor: readonly T[]): boolean =>
+    list.every((one) => isWithin(one, floor));
   refuseWeaker(merge, what, all, isNoWider);
   const found = all.findLast((one) => all.every(({ value }) => isNoWider(one.value, value)));
   const [first, last] = [all[0], all.findLast(({ layer }) => layer.kind === 'minimum')];
@@ -93,7 +99,8 @@ function mergeDeployers(merge: Merge): readonly Deployer[] | undefined {
   if (found === undefined) return undefined;
   merge.note('/deployers', found);
   // A list without projects of an issuer accepts every job of that issuer that one of its people starts.
-  const issuersOf = (list: readonly Deployer[]) => list.flatMap((one) => (typeof one === 'string' ? [] : one.issuer));
+  const issuersOf = (list: readonly Deployer[]) =>
+    list.flatMap((one) => (typeof one === 'string' ? [] : one.issuer));
   const kept = issuersOf(found.value);
   for (const floor of peopleAmong(found.value).length === 0 ? [] : all)
     for (const issuer of issuersOf(floor.value).filter((one) => !kept.includes(one)))

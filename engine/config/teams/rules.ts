@@ -22,7 +22,11 @@ const NEVER = '9';
 
 /** The first day on which an enforcement denies, and the first on which it at least warns. The empty text is before all days. */
 function daysOf(enforce: Enforce): readonly [deny: string, warn: string] {
-  const { mode, warnFrom = NEVER, denyFrom = NEVER } = typeof enforce === 'string' ? { mode: enforce } : enforce;
+  const {
+    mode,
+    warnFrom = NEVER,
+    denyFrom = NEVER,
+  } = typeof enforce === 'string' ? { mode: enforce } : enforce;
   if (mode === 'deny') return ['', ''];
   return [denyFrom, mode === 'warn' ? '' : warnFrom < denyFrom ? warnFrom : denyFrom];
 }
@@ -67,9 +71,9 @@ export function mergeRules(merge: Merge): Pick<Environment, 'packs' | 'enforce' 
   if (enforce !== undefined) merge.note('/enforce', enforce);
   refuseOtherParameters(merge, listed);
   // A later version of a pack may lack rules of an earlier one, so both apply.
-  const packs = [...Map.groupBy(listed, ({ value }) => `${value.name}@${value.version ?? 1}`).values()].flatMap(
-    (same, index) => mergePack(merge, same, `/packs/${index}`, enforce?.value ?? 'deny'),
-  );
+  const packs = [
+    ...Map.groupBy(listed, ({ value }) => `${value.name}@${value.version ?? 1}`).values(),
+  ].flatMap((same, index) => mergePack(merge, same, `/packs/${index}`, enforce?.value ?? 'deny'));
   const rules = mergeSingleRules(merge, listed);
   return {
     ...(packs.length > 0 && { packs }),
@@ -113,7 +117,11 @@ function mergePack(merge: Merge, same: readonly Setting<Pack>[], pointer: string
   ];
 }
 
-const parametersOf = ({ value, layer, path }: Setting<Pack>): readonly Setting<readonly [string, unknown]>[] =>
+const parametersOf = ({
+  value,
+  layer,
+  path,
+}: Setting<Pack>): readonly Setting<readonly [string, unknown]>[] =>
   Object.entries(value.parameters ?? {}).map((entry) => ({
     value: entry,
     layer,
@@ -132,9 +140,17 @@ function refuseOtherParameters(merge: Merge, listed: readonly Setting<Pack>[]): 
         ? listed.find((pack) => earlier.includes(pack.layer) && merge.rulesOf(pack.value).has(code))
         : undefined;
     if (owner !== undefined)
-      refuse(merge, [own, owner], (line) => `parameters can weaken ${code}, which ${line} requires: set them there`);
+      refuse(
+        merge,
+        [own, owner],
+        (line) => `parameters can weaken ${code}, which ${line} requires: set them there`,
+      );
     else if (!isDeepStrictEqual(first.value[1], value))
-      refuse(merge, [own, first], (line) => `the parameters of ${code} differ from those that ${line} requires`);
+      refuse(
+        merge,
+        [own, first],
+        (line) => `the parameters of ${code} differ from those that ${line} requires`,
+      );
   }
 }
 

@@ -28,7 +28,9 @@ export interface Include {
 
 const TEAM_KEYS: ReadonlySet<string> = new Set([
   ...INPUT_KEYS,
-  ...'name packs enforce rules failOn existing require approvals deployers promotion freezes notify'.split(' '),
+  ...'name packs enforce rules failOn existing require approvals deployers promotion freezes notify'.split(
+    ' ',
+  ),
 ]);
 
 const HEAD = { apiVersion: 'countersign.dev/v1alpha1', kind: 'Project' };
@@ -65,7 +67,8 @@ export function readTeams(
           ...entryFaults(values),
           ...grantFaults(values, team, grants, longer.get(team) ?? []),
         ];
-        for (const fault of faults) report({ file, pointer: pointer + fault.pointer, message: fault.message });
+        for (const fault of faults)
+          report({ file, pointer: pointer + fault.pointer, message: fault.message });
         if (faults.length === 0) layers.set(values.name, layer);
       }
   }
@@ -75,7 +78,8 @@ export function readTeams(
 /** For each team, the teams whose names begin with its name. */
 function longerNames(teams: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const longer = new Map(teams.map((team): [string, string[]] => [team, []]));
-  for (const team of teams) for (let end = 1; end < team.length; end++) longer.get(team.slice(0, end))?.push(team);
+  for (const team of teams)
+    for (let end = 1; end < team.length; end++) longer.get(team.slice(0, end))?.push(team);
   return longer;
 }
 
@@ -103,14 +107,21 @@ function shapeFaults(stated: unknown, entries: unknown): readonly SchemaFault[] 
       }));
   const refused = [
     ...foreign(stated, '', (key) => key === 'environments' || Object.hasOwn(HEAD, key)),
-    ...entries.flatMap((entry, index) => foreign(entry, `/environments/${index}`, (key) => TEAM_KEYS.has(key))),
+    ...entries.flatMap((entry, index) =>
+      foreign(entry, `/environments/${index}`, (key) => TEAM_KEYS.has(key)),
+    ),
   ];
   if (refused.length > 0) return refused;
   const environments = entries.map((entry) => (isRecord(entry) ? { tier: 'other', ...entry } : entry));
   return schemaFaults({ ...HEAD, ...stated, environments });
 }
 
-function nameFaults(name: string, team: string, own: readonly string[], earlier: Layer | undefined): SchemaFault[] {
+function nameFaults(
+  name: string,
+  team: string,
+  own: readonly string[],
+  earlier: Layer | undefined,
+): SchemaFault[] {
   const what = `environment ${JSON.stringify(name)}`;
   if (!own.includes(name)) {
     const message = `the main file gives team ${team} no ${what}; it has ${firstFew(own, 8) || 'none'}`;
@@ -146,7 +157,9 @@ function grantFaults(
   longer: readonly string[],
 ): readonly SchemaFault[] {
   const bare = (address: string): string => address.replace(/\/$/, '');
-  const addresses = grants.flatMap(({ prometheus = [] }) => prometheus).map((one) => bare(forTeam(one, team)));
+  const addresses = grants
+    .flatMap(({ prometheus = [] }) => prometheus)
+    .map((one) => bare(forTeam(one, team)));
   const patterns = grants.flatMap((grant) => grant.notify ?? []);
   const isOwn = (variable: string): boolean =>
     patterns.some((pattern) => {
@@ -165,7 +178,9 @@ function grantFaults(
     ),
     ...notify.flatMap(({ url, secret }, index) =>
       Object.entries({ url, secret }).flatMap(([key, variable]) =>
-        variable === undefined || isOwn(variable) ? [] : [fault(`/notify/${index}/${key}`, variable, 'notify')],
+        variable === undefined || isOwn(variable)
+          ? []
+          : [fault(`/notify/${index}/${key}`, variable, 'notify')],
       ),
     ),
   ];
