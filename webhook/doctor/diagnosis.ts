@@ -25,6 +25,7 @@ export type DiagnosisSubject =
   | 'freezes'
   | 'enrolment'
   | 'sources'
+  | 'notifications'
   | 'reading'
   | 'timeline'
   | 'bootstrap'

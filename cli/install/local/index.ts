@@ -30,6 +30,7 @@ import {
   startServer,
   stopServer,
   textOf,
+  variablesDigest,
 } from './process.ts';
 
 /** Whether this machine has the cluster's server, or had the one that the Project still names. */
@@ -75,10 +76,12 @@ export async function localPlace(run: Run): Promise<Place> {
       async (files, { ledger, login }) =>
       async () => {
         const fixed = JSON.stringify([findInstallation().toolVersion, ledger, login]);
-        const now = readLaunch(folder);
+        const [now, variables] = [readLaunch(folder), variablesDigest(io)];
         const isKept =
           now !== undefined &&
           isDeepStrictEqual([now.argv, now.fixed], [argv, fixed]) &&
+          // A shell without these variables leaves the server with those that it has.
+          (variables === undefined || variables === now.variables) &&
           (await api.ask({ path: CONFIGURATION })).status !== 404 &&
           (await isRunning(now, io));
         // A server leaves a configuration alone that calls another address. The new server creates its own.
@@ -89,7 +92,7 @@ export async function localPlace(run: Run): Promise<Place> {
         const logged = isKept ? 0 : logText().length;
         const hasEnded = isKept
           ? () => false
-          : await startServer(folder, { called, listen, port, argv, fixed }, io);
+          : await startServer(folder, { called, listen, port, argv, fixed, variables }, io);
         const hint = `its log is ${logFileOf(folder)}`;
         const { key, log } = await waitFor(run, async () =>
           hasEnded()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // For `install --local`: starts and stops the server as a process that outlives the command.
 import { spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
@@ -21,6 +22,8 @@ export interface Launch extends LocalAddress {
   readonly argv: readonly string[];
   /** The version of the program, and the settings of the Project that a server reads only at its start. */
   readonly fixed: string;
+  /** The result of `variablesDigest`. */
+  readonly variables?: string | undefined;
   readonly pid: number;
   readonly startedMs: number;
 }
@@ -33,6 +36,12 @@ export const textOf = (file: string): string | undefined => orUndefined(() => re
 export function localFolder({ env, homeDirectory }: Io, uid: string): string {
   const base = [env['XDG_STATE_HOME'] ?? '', join(homeDirectory, '.local', 'state')].find(isAbsolute);
   return resolve(base === undefined ? '.countersign' : join(base, 'countersign'), encodeURIComponent(uid));
+}
+
+/** A digest of the variables for notifications and Prometheus, which a server reads only at its start. Undefined if there are none. */
+export function variablesDigest({ env }: Pick<Io, 'env'>): string | undefined {
+  const own = Object.entries(env).filter(([name]) => /^COUNTERSIGN_(?:NOTIFY|PROMETHEUS)_/.test(name));
+  return own.length === 0 ? undefined : hash('sha256', JSON.stringify(own.sort()));
 }
 
 export const readLaunch = (folder: string): Launch | undefined =>

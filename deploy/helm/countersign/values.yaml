@@ -204,11 +204,17 @@ metrics:
 # OpenTelemetry's standard variables, such as OTEL_EXPORTER_OTLP_ENDPOINT. Pass secret ones with extraEnv.
 otel: {}
 
+variables:
+  # An existing Secret whose keys become variables of the server: COUNTERSIGN_NOTIFY_… and COUNTERSIGN_PROMETHEUS_….
+  # The pods start without it, and read it only when they start.
+  secret: ""
+
 networkPolicy:
   enabled: true
   # The peers that may reach the port: your API servers, Prometheus, and jobs that use check --server. Empty: everybody.
   from: []
-  # Rules for outgoing traffic, to which the chart adds DNS. They must include the API server. Empty: everything is allowed.
+  # Rules for outgoing traffic, to which the chart adds DNS. They must include the API server, and what the Project names:
+  # receivers of notifications, Prometheus, and the servers of earlier environments. Empty: everything is allowed.
   egress: []
 
 podDisruptionBudget:

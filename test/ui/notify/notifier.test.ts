@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { at } from '../../../base/json/fields.ts';
 import { parseJson } from '../../../base/json/parse.ts';
 import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
-import { driftStatements } from '../../../engine/delivery/timeline/statements.ts';
+import { driftStatement } from '../../../engine/delivery/timeline/statements.ts';
 import { openNotifier } from '../../../ui/notify/index.ts';
 import type { ApprovalState, Site } from '../../../ui/site/index.ts';
 import { readSummary } from '../../../ui/status.ts';
@@ -181,9 +181,7 @@ describe('drift and attention', () => {
     const { world, receiver, notifier } = await serverWith(hook('OPS', 'drift'));
     const drift = { id: WEB, kind: 'changed', since: ago(0), paths: ['/data/password'] } as const;
     const scope = { environment: 'production', cluster: {}, time: ago(0) };
-    await world.add(
-      ...driftStatements({ ...scope, began: [drift], ended: [] }).map((one) => Buffer.from(one)),
-    );
+    await world.add(Buffer.from(driftStatement({ ...scope, began: [drift], ended: [] })));
     await notifier.runOnce();
     expect(receiver.received.map(({ body }) => at(parseJson(body), 'data'))).toEqual([
       {

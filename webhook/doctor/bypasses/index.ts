@@ -20,6 +20,7 @@ import { type Diagnosis, tryExamine } from '../diagnosis.ts';
 import { fetchMetrics, type MetricsAccess } from '../metrics.ts';
 import { listAllObjects, nameOf, selectorMatches } from '../objects.ts';
 import { checkReading } from '../reading.ts';
+import { checkReceivers } from '../receivers.ts';
 import { podsBehind } from '../server.ts';
 import { checkBootstrapCycles } from './cycles.ts';
 import { checkEnrolment } from './enrolment.ts';
@@ -98,6 +99,7 @@ async function examineServer(
   const metrics = await fetchMetrics(stored, access);
   return [
     ...checkSourceAges(metrics),
+    ...checkReceivers(metrics),
     ...(await tryExamine('timeline', async () => {
       const pods = await webhookPods(api, stored);
       const usualAccount = { namespace: own, name };

@@ -140,6 +140,13 @@ groups:
         annotations:
           summary: "The server cannot read some objects of {{ $labels.environment }}, so it cannot confirm them or find their drift."
           description: Run "countersign doctor". It prints the missing rights.
+      - alert: CountersignReceiverFailing
+        expr: min by (namespace, receiver) (countersign_notify_up{job="countersign"}) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The notifications to {{ $labels.receiver }} do not arrive, and are given up after a day."
+          description: Run "countersign status". Check the variable, the receiver and the NetworkPolicy.
       - alert: CountersignAuditStale
         expr: time() - max by (namespace) (countersign_audit_last_success_timestamp_seconds{job="countersign"}) > 3 * 300 or max by (namespace) (countersign_audit_complete{job="countersign"}) == 0 or max by (namespace) (countersign_audit_leader{job="countersign"}) == 0
         for: 30m

@@ -60,6 +60,10 @@ spec:
             {{- include "countersign.args" . | trim | nindent 12 }}
           env:
             {{- include "countersign.env" . | trim | nindent 12 }}
+          {{- with (.Values.variables).secret }}
+          # A missing Secret must not stop the webhook. The server reports each variable that it lacks.
+          envFrom: [{secretRef: {name: {{ quote . }}, optional: true}}]
+          {{- end }}
           ports:
             - {name: https, containerPort: 8443}
             {{- if include "countersign.hasPublicPages" . }}
