@@ -31,7 +31,11 @@ environments:
 # Every minimum that matches an environment applies to it.
 minimums:
   - match: {} # all environments
-    packs: [{name: baseline, version: 2}]
+    packs:
+      - name: baseline
+        version: 2
+        parameters:
+          images.registry: {registries: [registry.shop.example]}
   - match: {tier: [staging, production]}
     require: [policy, record] # the cluster admits only what countersign deploy has asked for
     implicitDeletes: deny
