@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { examineFreezes } from '../../cli/doctor/freezes.ts';
 import { examineProject } from '../../cli/doctor/project.ts';
 import { examineProtection } from '../../cli/doctor/protection.ts';
 import type { Project } from '../../engine/config/project.ts';
@@ -82,6 +83,27 @@ ok      policies: the policies of all environments load
         ({ result, message }) => `${result}:${message.replace('environment "live"', '')}`,
       ),
     ).toEqual(results);
+  });
+
+  it('shows the state of freezes once for equal environments, and warns of those that surprise', () => {
+    const sale = { reason: 'sale', start: '2026-12-20T00:00', duration: '14d' };
+    const guarded = { tier: 'production', require: ['record'], breakGlass: { from: ['sre'] } } as const;
+    const environments: Project['environments'] = [
+      ...['a', 'b', 'c', 'd'].map((name) => ({ ...guarded, name, freezes: [sale] })),
+      { ...guarded, name: 'past', freezes: [{ ...sale, start: '2025-12-20T00:00' }] },
+      { name: 'open', tier: 'staging', freezes: [{ reason: 'incident', start: '2026-11-01T00:00' }] },
+    ];
+    const found = examineFreezes(
+      { environments, unmapped: 'warn', policies: [], digest: '' },
+      new Date('2026-11-24'),
+    );
+    expect(found.map(({ result, message }) => `${result} ${message}`)).toEqual([
+      'ok "a", "b", "c" and 1 more: the next freeze is "sale", from 2026-12-20T00:00Z',
+      'warn "past": all freezes are over',
+      'warn "open": frozen for "incident", without an end',
+      'warn "open": nobody can lift a freeze for an urgent fix',
+      'warn "open": a freeze also stops operators, such as one that renews certificates, because none is declared',
+    ]);
   });
 
   it('names the dates that are near or have passed', () => {
