@@ -41,16 +41,21 @@ export const requestMessage = ({ serverKey, method, path, time, nonce, digest }:
   );
 
 /** The value of the header Authorization. @param signature the SSHSIG blob */
-export const signatureHeader = ({ time, nonce, digest }: SignatureFields, signature: Uint8Array): string =>
-  `SSHSIG ${time}.${nonce}.${digest}.${Buffer.from(signature).toString('base64url')}`;
+export const signatureHeader = (
+  { time, nonce, digest }: SignatureFields,
+  signature: Uint8Array,
+  scheme = 'SSHSIG',
+): string => `${scheme} ${time}.${nonce}.${digest}.${Buffer.from(signature).toString('base64url')}`;
 
-const HEADER = /^SSHSIG ([1-9]\d{0,10})\.([0-9a-f]{32})\.([0-9a-f]{64})\.([\w-]+)$/;
+const HEADER = /^([1-9]\d{0,10})\.([0-9a-f]{32})\.([0-9a-f]{64})\.([\w-]+)$/;
 
 /** Parses what `signatureHeader` writes; undefined for any other text. Nothing is verified here. */
 export function readRequestSignature(
   header: string,
+  scheme = 'SSHSIG',
 ): (SignatureFields & { readonly signature: Uint8Array }) | undefined {
-  const [, time, nonce = '', digest = '', signature = ''] = HEADER.exec(header) ?? [];
+  const fields = header.startsWith(`${scheme} `) ? header.slice(scheme.length + 1) : '';
+  const [, time, nonce = '', digest = '', signature = ''] = HEADER.exec(fields) ?? [];
   return time === undefined
     ? undefined
     : { time: Number(time), nonce, digest, signature: Buffer.from(signature, 'base64url') };

@@ -7,10 +7,10 @@ import { type Cluster, openAccess, openCluster, clusterOf as readerOf } from '..
 import { type ClusterApi, openClusterApi } from '../../kube/api.ts';
 import { ClusterError } from '../../kube/error.ts';
 import { forwardTo } from '../../kube/forward.ts';
+import type { ServerAddress } from '../../project/server/connection.ts';
 import type { Args } from '../args.ts';
 import { kubeconfigOptions } from '../flags/kubeconfig.ts';
 import type { Io } from '../io.ts';
-import type { ServerAddress } from './connection.ts';
 
 interface ClusterChoice {
   readonly settings: Pick<ServerSettings, 'uid'> | undefined;

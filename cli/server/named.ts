@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The server that `--server URL` names. Only its certificate is verified, and it gets only the id token of `--id-token`.
 import { readSource } from '../../project/files/read.ts';
+import { openConnection } from '../../project/server/connection.ts';
 import type { Args } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import { readToken } from '../flags/token.ts';
 import type { Io } from '../io.ts';
-import { openConnection } from './connection.ts';
 import type { ServerCalls } from './server.ts';
 
 const HINT = 'check the URL and the network; --server-ca FILE names the CA of a server of your own';

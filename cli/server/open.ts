@@ -4,13 +4,13 @@ import { errorField } from '../../base/error.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { type ServerSettings, serversOf } from '../../engine/config/server.ts';
 import { trustOf } from '../../project/people/standing.ts';
+import { type Connection, type ServerAddress, socketErrorOf } from '../../project/server/connection.ts';
+import { provenConnection } from '../../project/server/proof.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
 import { UsageError } from '../exit.ts';
 import { currentUid, forwardedAddress } from './cluster.ts';
-import { type Connection, type ServerAddress, socketErrorOf } from './connection.ts';
 import { type CallerContext, type Credential, chooseCredential } from './credential.ts';
 import { settingsFor } from './find.ts';
-import { provenConnection } from './proof.ts';
 import type { Server, ServerCalls, ServerRequest } from './server.ts';
 
 /** Without `environment` it is the Project's only server, or else the one in the cluster of the current context. */

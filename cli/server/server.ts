@@ -2,17 +2,9 @@
 // A verified connection to the server of an environment, as commands use it.
 import type { Trust } from '../../attest/index.ts';
 import type { ServerSettings } from '../../engine/config/server.ts';
+import type { ServerRequest } from '../../project/server/connection.ts';
 
-/** One request. With a body it is a POST, and otherwise a GET. */
-export interface ServerRequest {
-  /** The path with its query, such as `/v1/changes?environment=production`. */
-  readonly path: string;
-  readonly body?: Uint8Array;
-  /** The name of the result in messages, such as `decision`. */
-  readonly resultName: string;
-  /** Two minutes by default. */
-  readonly timeoutMs?: number;
-}
+export type { ServerRequest };
 
 export interface Server {
   /** The entry of the Project. Undefined if flags name the server. */

@@ -17,8 +17,6 @@ export interface EvidenceTrust {
   readonly project: Pick<Project, 'trust' | 'webhookKeys'>;
   /** The keys and logs that verify a statement, such as those of `--trust`. Default: the Project's. */
   readonly trust?: Trust | undefined;
-  /** A server's own key (SPKI DER), and the environments that it serves. `trust` must have the key too. */
-  readonly own?: { readonly key: Uint8Array; readonly environments: readonly string[] } | undefined;
   /** The time at which key and log must be valid. */
   readonly at: Date;
 }
@@ -62,6 +60,12 @@ export const joinEvidence = (all: readonly PromotionEvidence[]): PromotionEviden
   revoked: all.flatMap(({ revoked }) => revoked),
 });
 
+export const joinProved = (all: readonly ProvedEvidence[]): ProvedEvidence => ({
+  evidence: joinEvidence(all.map(({ evidence }) => evidence)),
+  files: new Map(all.flatMap(({ files }) => [...files])),
+  refused: all.flatMap(({ refused }) => refused),
+});
+
 function claimed(bytes: Uint8Array): unknown {
   const payload = claimedStatement(bytes);
   return payload && parseStrict(payload)?.value;
@@ -76,22 +80,20 @@ function verified(bytes: Uint8Array, environment: string, options: EvidenceTrust
   if (!verdict.ok) return `${about} cannot be verified: ${verdict.reason}`;
   const { keyName, statement } = verdict.value;
   const signer = trust.keys.find(({ name }) => name === keyName)?.der;
-  if (!serverKeysOf(environment, options).some((key) => signer && Buffer.compare(key, signer) === 0))
+  if (!serverKeysOf(environment, options.project).some((key) => signer && Buffer.compare(key, signer) === 0))
     return `${about} is signed by key ${JSON.stringify(keyName)}, which is not the key of that environment's server`;
   return appliedImagesOf(statement) ?? `${about} is malformed`;
 }
 
+/** The keys of all servers of a Project. @throws {AttestError} TRUST_SHAPE */
+export const serverKeysIn = (project: EvidenceTrust['project']): Trust['keys'] =>
+  projectTrust(project).keys.filter(({ name }) => project.webhookKeys?.includes(name));
+
 /** The keys (SPKI DER) of the server of an environment. @throws {AttestError} TRUST_SHAPE */
-export function serverKeysOf(
-  environment: string,
-  { project, own }: Pick<EvidenceTrust, 'project' | 'own'>,
-): readonly Uint8Array[] {
-  const named = projectTrust(project).keys.filter(
-    ({ name, environments }) =>
-      project.webhookKeys?.includes(name) && environments.some((one) => one === '*' || one === environment),
-  );
-  return [...named.map(({ der }) => der), ...(own?.environments.includes(environment) ? [own.key] : [])];
-}
+export const serverKeysOf = (environment: string, project: EvidenceTrust['project']): readonly Uint8Array[] =>
+  serverKeysIn(project)
+    .filter(({ environments }) => environments.includes('*') || environments.includes(environment))
+    .map(({ der }) => der);
 
 /** Loading the keys takes longer than verifying a statement. */
 const loaded = new WeakMap<object, Trust>();
@@ -115,7 +117,11 @@ export function appliedImagesOf(payload: Uint8Array): AppliedImages | undefined 
   if (set === undefined || environment === undefined || record === undefined || !isTime(time))
     return undefined;
   const images = textsAt(predicate, 'images');
-  return { statement: hash('sha256', payload), environment, set, record, time, images, runs };
+  const [application, revision] = [textAt(predicate, 'application'), textAt(predicate, 'revision')];
+  return {
+    ...{ statement: hash('sha256', payload), environment, set, record, time, images, runs },
+    ...{ ...(application && { application }), ...(revision && { revision }) },
+  };
 }
 
 const isTime = (text: string | undefined): text is string => !Number.isNaN(Date.parse(text ?? ''));

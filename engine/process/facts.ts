@@ -26,6 +26,8 @@ export interface AppliedImages {
   readonly set: string;
   readonly record: string;
   readonly time: string;
+  readonly application?: string;
+  readonly revision?: string;
   /** The digests of the set's images, ready or not. */
   readonly images: readonly string[];
   readonly runs: readonly ImageRun[];

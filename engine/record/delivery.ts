@@ -26,6 +26,18 @@ export const setsIn = (statement: unknown): readonly string[] =>
     ...listAt(statement, 'predicate', 'events').map((event) => textAt(event, 'set')),
   ].filter((digest) => digest !== undefined);
 
+/** The digests of the images that the predicate of an `applied/v1` lists, or has a run of. */
+export const imagesIn = (predicate: unknown): readonly unknown[] => [
+  ...listAt(predicate, 'images'),
+  ...listAt(predicate, 'runs').map((run) => at(run, 'image')),
+];
+
+/** The digests of the records whose revocation the predicate of a `delivery-event/v1` notes. A snapshot only repeats them. */
+export const revokedIn = (predicate: unknown): readonly string[] =>
+  (at(predicate, 'snapshot') === undefined ? listAt(predicate, 'events') : [])
+    .filter((event) => at(event, 'kind') === 'revoked')
+    .flatMap((event) => textAt(event, 'record') ?? []);
+
 /** The environments that a statement about delivery names. */
 export const environmentsIn = (statement: unknown): readonly string[] =>
   [at(statement, 'predicate', 'environment'), ...listAt(statement, 'predicate', 'environments')].flatMap(

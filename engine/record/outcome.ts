@@ -18,7 +18,7 @@ export function describeDeliveryStatement(statement: unknown): string | undefine
   }
   const text =
     type === DELIVERY_TYPES.applied
-      ? statusOf(predicate)
+      ? withRuns(statusOf(predicate), predicate)
       : type === DELIVERY_TYPES['delivery-event']
         ? eventsOf(predicate)
         : type === DELIVERY_TYPES.project
@@ -42,6 +42,15 @@ function statusOf(predicate: unknown): string | undefined {
     return typeof count === 'number' && count > 0 ? `${count} ${name}` : [];
   });
   return status && (counts.length === 0 ? status : `${status} (${counts.join(', ')})`);
+}
+
+/** Adds the runs of a statement, such as `sha256:0123456789ab ran from … until … (unready)`. */
+function withRuns(status: string | undefined, predicate: unknown): string | undefined {
+  const runs = listAt(predicate, 'runs').map((run) => {
+    const [image, from, until, ended] = ['image', 'from', 'until', 'ended'].map((name) => textAt(run, name));
+    return `${image?.slice(0, 19)} ran from ${from} until ${until}${ended === undefined ? '' : ` (${ended})`}`;
+  });
+  return status && runs.length > 0 ? `${status}; ${firstFew(runs, 2)}` : status;
 }
 
 function statusWords(predicate: unknown): string | undefined {

@@ -5,7 +5,7 @@ import type { RecordTerms, SearchTerm } from '../../attest/index.ts';
 import { at, listAt } from '../../base/json/fields.ts';
 import { tryParseJsonBytes } from '../../base/json/parse.ts';
 import { statedDrift } from '../delivery/drift/stated.ts';
-import { environmentsIn, isAboutDelivery, setsIn } from './delivery.ts';
+import { environmentsIn, imagesIn, isAboutDelivery, revokedIn, setsIn } from './delivery.ts';
 import { LARGE_PREDICATE_TYPE } from './listing.ts';
 import { describeDeliveryStatement } from './outcome.ts';
 
@@ -84,7 +84,9 @@ function failedRules(predicate: unknown): readonly string[] {
  * - `revokes`: the digest of the statement that the record revokes
  * - `approval`: the digest of the record that approves an admission or an applied set
  * - `set`: each set that an `applied/v1` or a `delivery-event/v1` is about
- * - `retained`: `always` for these two, and for drift, comparisons and coverage gaps. Retention never removes them
+ * - `image`: each image that an `applied/v1` lists or has a run of
+ * - `event`: `revoked` if a `delivery-event/v1` notes a revocation
+ * - `retained`: `always` for both types, and for drift, comparisons and coverage gaps. Retention never removes them
  */
 export function termsOf(payload: Uint8Array): RecordTerms {
   const statement = tryParseJsonBytes(payload);
@@ -122,6 +124,15 @@ export function termsOf(payload: Uint8Array): RecordTerms {
         isDelivery ? at(predicate, 'record', 'sha256') : at(predicate, 'approval', 'sha256'),
       ]),
       ...(isDelivery ? [...named('set', setsIn(statement)), { name: 'retained', value: 'always' }] : []),
+      ...(isDelivery
+        ? [
+            ...named('image', imagesIn(predicate)),
+            ...named(
+              'event',
+              revokedIn(predicate).map(() => 'revoked'),
+            ),
+          ]
+        : []),
     ],
   };
 }

@@ -15,6 +15,7 @@ import { type AwaitedSet, deniedIds } from '../../engine/delivery/gitops/progres
 import { APPLIED_TYPE } from '../../engine/delivery/timeline/applied.ts';
 import type { DeliveryEvent, EventOf } from '../../engine/delivery/timeline/events.ts';
 import { EVENT_TYPE, readEvents } from '../../engine/delivery/timeline/statements.ts';
+import { type EvidenceQuery, searchEvidence } from '../process/search.ts';
 import { type LedgerLocation, openStoredRows } from './location.ts';
 import { openLedgerSearch } from './search.ts';
 
@@ -27,6 +28,10 @@ export interface AppliedQuery extends AwaitedSet {
 export interface AppliedLedger {
   /** The reports, events and denials about a set so far, with their proofs. Rejects with {AttestError} LEDGER_* */
   about(awaited: AppliedQuery): Promise<readonly SigstoreBundle[]>;
+  /** The statements about some images, and the revocations of their environment. Rejects as `about` does */
+  evidence(
+    query: EvidenceQuery,
+  ): Promise<{ readonly records: readonly SigstoreBundle[]; readonly revoked: readonly string[] }>;
   close(): Promise<void>;
 }
 
@@ -42,13 +47,21 @@ export async function openApplied(place: LedgerLocation): Promise<AppliedLedger>
   try {
     const reader = await openLedgerReader(rows);
     const search = await openLedgerSearch(rows, place.state);
-    const about: AppliedLedger['about'] = async (awaited) => {
+    const catchUp = async (): Promise<void> => {
       if (place.url === undefined) await drainJournal(place.state);
       await search.catchUp();
+    };
+    const evidence: AppliedLedger['evidence'] = async (query) => {
+      await catchUp();
+      const { rows: found, revoked } = await searchEvidence(query, search);
+      return { records: await Promise.all(found.map((row) => reader.bundle(row))), revoked };
+    };
+    const about: AppliedLedger['about'] = async (awaited) => {
+      await catchUp();
       const found = [...(await timelineOf(awaited, search)), ...(await denialsOf(awaited, search))];
       return Promise.all(found.map((row) => reader.bundle(row)));
     };
-    return { about, close: () => rows.close().finally(() => search.close()) };
+    return { about, evidence, close: () => rows.close().finally(() => search.close()) };
   } catch (error) {
     await rows.close();
     throw error;

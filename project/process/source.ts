@@ -14,6 +14,12 @@ export type EvidenceSource = (
   images: readonly string[],
 ) => Promise<ProvedEvidence>;
 
+/** The names of an environment and of those that it promotes from. */
+export const stagesOf = ({ name, promotion }: Pick<Environment, 'name' | 'promotion'>): readonly string[] => [
+  name,
+  ...(promotion?.from ?? []),
+];
+
 /** The evidence of a server, which also keeps what it has last learnt. */
 export interface ServerEvidence {
   readonly source: EvidenceSource;
@@ -22,6 +28,10 @@ export interface ServerEvidence {
    * the images that run there, and those that `source` was asked about lately.
    */
   known(environment: Pick<Environment, 'name' | 'promotion'>): PromotionEvidence;
+  /** The last known evidence of all environments that take part in this server's promotions. */
+  all(): PromotionEvidence;
+  /** Makes `known` cover these images soon. */
+  want(environment: Pick<Environment, 'name' | 'promotion'>, images: readonly string[]): void;
   /** Why no set that rests on an earlier environment may start: its revocations are unknown, or older than five minutes. */
   stale(environment: Pick<Environment, 'promotion'>): Refusal | undefined;
   /** Calls the listener with the name of each environment whose statements or revocations have changed. */

@@ -62,6 +62,8 @@ export interface DeliveryController {
   heldSets(environment: string): readonly HeldSet[] | undefined;
   /** The timeline of a protected environment. Undefined while it cannot be read. */
   timelineOf(environment: string): Timeline | undefined;
+  /** The sets and the timeline of a protected environment. Undefined while they cannot be read. */
+  situationOf(environment: string): Situation | undefined;
   /** Reads the events that other replicas have recorded. */
   readTimelines(): Promise<void>;
   /** The custom kinds of the cluster. Empty without a connection. */
@@ -126,6 +128,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
     server: options.server,
     inspect: connection && ((situation) => inspector?.inspectionOf(situation)),
     deferMs: staggerMs && INTERVAL_MS + staggerMs,
+    hasSets: options.hasSets,
     record: ledger.record,
     share,
     log,
@@ -218,6 +221,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
         ? heldSetsOf(situation)
         : undefined;
     },
+    situationOf: knownSituation,
     timelineOf: (name) => knownSituation(name)?.timeline,
     readTimelines: async () => void (await journal.catchUp()),
     runOnce: async () => void (await Promise.all([runOnce(), watched?.ready])),
@@ -255,6 +259,7 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
     ],
     async close() {
       // The last run records the objects that were seen since the previous one.
+      timekeeper.handOver(now());
       await briefly(runOnce());
       stopping.abort();
       await Promise.all([reader.close(), derivation.close(), watched?.close(), inspector?.close()]);

@@ -7,24 +7,29 @@ import type { Environment } from '../../engine/config/project.ts';
 import type { Inspection } from '../../engine/delivery/drift/index.ts';
 import { enrolmentFault } from '../../engine/delivery/enrolment.ts';
 import type { Situation } from '../../engine/delivery/situation.ts';
-import { appliedSummary } from '../../engine/delivery/timeline/applied.ts';
 import { dueEvents } from '../../engine/delivery/timeline/effects.ts';
 import type { DeliveryEvent } from '../../engine/delivery/timeline/events.ts';
-import { dueReports, type Evidence } from '../../engine/delivery/timeline/progress.ts';
+import { type DueReport, dueReports, type Evidence } from '../../engine/delivery/timeline/progress.ts';
 import {
   announcedStarts,
   type DueStart,
   readBackEvents,
   storedStarts,
 } from '../../engine/delivery/timeline/starts.ts';
-import { appliedStatement, type TimelineScope } from '../../engine/delivery/timeline/statements.ts';
+import {
+  appliedStatement,
+  reportEvents,
+  type TimelineScope,
+} from '../../engine/delivery/timeline/statements.ts';
 import { applyEvent, emptyTimeline } from '../../engine/delivery/timeline/timeline.ts';
 import { rollbackMs } from '../../engine/delivery/timeline/validity.ts';
+import { takesPart, wantedSoaksMs } from '../../engine/process/stages.ts';
 import type { Log } from '../observability/log.ts';
 import type { Catalogues } from './catalogues.ts';
 import type { ClusterIdentity } from './identity.ts';
 import type { TimelineJournal } from './journal.ts';
 import type { ProtectionSettings } from './protection.ts';
+import { openRunWatcher, type RunWatcher } from './runs.ts';
 
 /** `journal` stores the timelines, `catalogues` has the approved sets, and `record` signs a statement into the ledger. */
 export interface TimekeeperOptions {
@@ -37,6 +42,10 @@ export interface TimekeeperOptions {
   readonly inspect?: ((situation: Situation) => Inspection | undefined) | undefined;
   /** How long this replica leaves a start to the replica that has admitted the object, or to a quicker one. Default: 0. */
   readonly deferMs?: number;
+  /** False while the approved sets are being loaded. The runs of their images would look ended. Default: always true. */
+  readonly hasSets?: (() => boolean) | undefined;
+  /** A clock that never jumps, in milliseconds. Default: that of the process. */
+  readonly steadyMs?: () => number;
   readonly record: (statement: string) => Promise<unknown>;
   /** Resolves when other replicas can read all records so far, or when that takes too long. */
   readonly share: () => Promise<void>;
@@ -56,6 +65,7 @@ export interface Timekeeper {
   commit(environment: Environment, make: () => readonly DeliveryEvent[]): Promise<void>;
   /** Adds an event to the timeline in memory at once. The next `advance` writes it to the ledger. */
   note(environment: Environment, event: DeliveryEvent): void;
+  readonly handOver: RunWatcher['handOver'];
   /** Whether the server reads objects back. */
   readonly readsCluster: boolean;
   /** Starts the recently announced sets whose objects have been read back. Rejects as `record` does */
@@ -80,12 +90,15 @@ export function openTimekeeper({
   server,
   inspect,
   deferMs = 0,
+  hasSets,
+  steadyMs = () => performance.now(),
   record,
   share,
   log,
   now,
 }: TimekeeperOptions): Timekeeper {
   const inTurn = oneAtATime();
+  const runs = openRunWatcher({ isShared: deferMs > 0, steadyMs });
   /** The sets that this replica has announced, and since when each other start has been due, both by environment and set. */
   const announced = new Set<string>();
   const dueSinceMs = new Map<string, number>();
@@ -159,17 +172,34 @@ export function openTimekeeper({
    * Signs and logs a report for each set in force whose progress has changed: complete, or with missing objects, or with `extra` ones that
    * should have been deleted. The `reported` event keeps the same report from being made twice.
    */
-  async function report(situation: Situation, isSent: Evidence['isSent']): Promise<void> {
+  async function report(
+    environment: Environment,
+    protection: ProtectionSettings,
+    isSent: Evidence['isSent'],
+  ): Promise<void> {
+    const { project } = protection.found;
+    const listsImages = takesPart(project, environment);
+    const look = (): readonly [Situation, Evidence] => {
+      const situation = situationOf(environment, protection);
+      return [situation, { isSent, inspection: inspect?.(situation), listsImages }];
+    };
+    const [situation, evidence] = look();
+    await sign(dueReports(situation, evidence), situation);
+    if (!listsImages || hasSets?.() === false || situation.outage !== undefined) return;
+    const { reports, asksOthers } = runs.look(...look(), wantedSoaksMs(project, environment.name));
+    await sign(reports, situation);
+    if (asksOthers) await commit(environment, () => [{ kind: 'watching', time: now().toISOString() }]);
+  }
+
+  async function sign(reports: readonly DueReport[], situation: Situation): Promise<void> {
     const { cluster: where } = timelineIdOf(situation.environment);
-    for (const { set, applied } of dueReports(situation, { isSent, inspection: inspect?.(situation) })) {
+    for (const { set, applied } of reports) {
       await record(appliedStatement(set.digest, { ...applied, cluster: where }));
-      const { time, status, environment, counts, readyAt } = applied;
-      applyEvent(situation.timeline, {
-        kind: 'reported',
-        set: set.digest,
-        time,
-        summary: appliedSummary(applied),
-      });
+      for (const event of reportEvents(set.digest, applied)) applyEvent(situation.timeline, event);
+      const { status, environment, counts, readyAt, repeats, runs: signed = [] } = applied;
+      for (const { image, from, until, ended = 'running' } of signed)
+        log({ level: 'info', event: 'delivery', environment, image, from, until, run: ended });
+      if (repeats !== undefined) continue;
       const level = status === 'complete' || status === 'admitted' ? 'info' : 'warn';
       log({
         level,
@@ -189,6 +219,7 @@ export function openTimekeeper({
     situationOf,
     commit,
     note: (environment, event) => journal.note(timelineIdOf(environment), event),
+    handOver: runs.handOver,
     readsCluster: inspect !== undefined,
     startAnnounced: (environment, protection) =>
       start(environment, protection, (inspection) => announcedStarts(inspection, RECENT_MS)),
@@ -207,7 +238,7 @@ export function openTimekeeper({
       // they are too old for a rollback (`rollbackMs`), and too old to start again.
       const sinceMs = now().getTime() - Math.max(rollbackMs(environment), LEAST_MEMORY_MS);
       await journal.flush(timelineId, new Date(sinceMs).toISOString());
-      await report(situationOf(environment, protection), isSent);
+      await report(environment, protection, isSent);
     },
   };
 }

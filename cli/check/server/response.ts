@@ -12,8 +12,8 @@ import type { SetHeading } from '../../../engine/record/listing.ts';
 import { type DecisionPredicate, isDecisionType, readDecision } from '../../../engine/record/predicate.ts';
 import { proveRecord } from '../../../engine/record/prove.ts';
 import type { ObjectSet } from '../../../engine/record/set.ts';
+import { warningsIn } from '../../../project/server/connection.ts';
 import { isPageAddress } from '../../../reports/html/report/check_report.ts';
-import { warningsIn } from '../../server/connection.ts';
 import { isDecision, titlesIn } from '../../server/shape.ts';
 import { decidedSet } from './set.ts';
 

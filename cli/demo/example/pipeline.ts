@@ -11,9 +11,9 @@ import { type Document, readDocuments } from '../../../engine/manifest/index.ts'
 import { listSet } from '../../../engine/record/set.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../../project/installation.ts';
+import { openConnection } from '../../../project/server/connection.ts';
 import { postCheck } from '../../check/server/request.ts';
 import { STATE } from '../../init/state.ts';
-import { openConnection } from '../../server/connection.ts';
 import { DELIVERER, type EnvironmentName, GITLAB, idOf, JOB_AUDIENCE, repositoryOf } from './cast.ts';
 import { openIssuer } from './issuer.ts';
 import { commitOf, manifestOf, type Release } from './manifests.ts';

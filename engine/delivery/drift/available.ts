@@ -4,7 +4,7 @@
 import { at, type Fields, listAt } from '../../../base/json/fields.ts';
 import { kindNameOf } from '../compare/free.ts';
 
-const count = (object: Fields, name: string): number => Number(at(object, 'status', name) ?? 0);
+export const count = (object: Fields, name: string): number => Number(at(object, 'status', name) ?? 0);
 
 const isTrue = (object: Fields, type: string): boolean =>
   listAt(object, 'status', 'conditions').some(
@@ -19,7 +19,7 @@ const isObserved = (object: Fields): boolean =>
 const hasAll = (object: Fields, wanted: number, ...names: readonly string[]): boolean =>
   isObserved(object) && names.every((name) => count(object, name) === wanted);
 
-const replicasOf = (object: Fields): number => Number(at(object, 'spec', 'replicas') ?? 1);
+export const replicasOf = (object: Fields): number => Number(at(object, 'spec', 'replicas') ?? 1);
 
 const isRolledOut = (object: Fields): boolean =>
   hasAll(object, replicasOf(object), 'replicas', 'updatedReplicas', 'availableReplicas');

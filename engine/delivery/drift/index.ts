@@ -2,7 +2,8 @@
 // Compares the objects that a cluster stores with the approved sets in force (docs/reference/delivery.md#drift). An admission proves
 // nothing about the cluster: the API server may still refuse the write, and some writes never reach the webhook.
 // webhook/delivery/cluster/ supplies the objects from watches.
-// - stored.ts packs an object that was read back, and available.ts says whether a workload runs. inspection.ts has the input of the rest.
+// - stored.ts packs an object that was read back, and available.ts says whether a workload runs. pods.ts follows its pods over time.
+//   inspection.ts has the input of the rest.
 // - matching.ts compares a stored object with an approved version. tolerated.ts lists the differences that admission permits.
 //   ca_bundle.ts recognises the certificates that an operator injects.
 // - fingerprints.ts remembers what operators and people wrote, because a stored object does not say who wrote it.

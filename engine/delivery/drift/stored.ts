@@ -10,6 +10,7 @@ import { exactText } from '../../record/canonical.ts';
 import { groupOf } from '../../schema/table.ts';
 import type { AdmittedObject } from '../actor/request.ts';
 import { hasFailed, isAvailable, isUpdated } from './available.ts';
+import { type Pods, podsOf } from './pods.ts';
 
 /** An object without its status. The same content is the same value, so results can be cached by it. */
 export interface StoredContent {
@@ -33,6 +34,8 @@ export interface StoredObject {
   readonly isUpdated: boolean;
   /** True for a Job that has failed for good. */
   readonly hasFailed: boolean;
+  /** Only for a workload that keeps pods running. */
+  readonly pods?: Pods;
 }
 
 /** Packs an object from the API server. `before`, or its content, is reused if only the status has changed. */
@@ -45,7 +48,8 @@ export function storedObjectOf(object: Fields, before?: StoredObject): StoredObj
     isUpdated: isUpdated(object),
     hasFailed: hasFailed(object),
   };
-  const stored = { content, ...state };
+  const pods = podsOf(object, before?.pods);
+  const stored = { content, ...state, ...(pods && { pods }) };
   return before?.content === content && isDeepStrictEqual(before, stored) ? before : stored;
 }
 

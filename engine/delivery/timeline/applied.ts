@@ -38,9 +38,14 @@ export interface AppliedPredicate {
   readonly unreadable?: readonly string[];
   /** The workloads of a complete set that are not available yet. */
   readonly unready?: readonly string[];
-  /** The digests of the set's images. Only an environment that takes part in a promotion states them, and `runs`. */
+  /** Set if the statement only adds `images` or `runs` to an earlier one: the `time` of that one, whose status it repeats. */
+  readonly repeats?: string;
+  /** Only an environment that takes part in a promotion states the fields below. The first two are from the record. */
+  readonly application?: string;
+  readonly revision?: string;
+  /** The digests of the set's images. */
   readonly images?: readonly string[];
-  /** The runs of the application's images that go on, and those that have just ended. */
+  /** The runs of the application's images that have just begun, reached a soak or ended. */
   readonly runs?: readonly ImageRun[];
 }
 

@@ -2,6 +2,7 @@
 // The events from which the webhook knows which approved sets are in force. Times are RFC 3339 in UTC with milliseconds, so they compare as
 // text. Applying an event twice, or events in another order, gives the same timeline. Replicas therefore need no agreement about their
 // order.
+import type { ImageRun } from '../../process/facts.ts';
 import type { Comparison, Drift, Override } from '../drift/predicates.ts';
 
 /** Used instead of a digest for an object that is deleted, or that should be. */
@@ -73,6 +74,12 @@ export type DeliveryEvent = { readonly time: string } & (
   | { readonly kind: 'enrolled' }
   /** An `applied/v1` statement was written. `summary` tells whether a new one would say the same. */
   | { readonly kind: 'reported'; readonly set: string; readonly summary: string }
+  /** An `applied/v1` statement has listed the images of a set under this record. */
+  | { readonly kind: 'listed'; readonly set: string; readonly record: string }
+  /** An `applied/v1` statement has stated this run. */
+  | { readonly kind: 'ran'; readonly application?: string | undefined; readonly run: ImageRun }
+  /** A replica has begun to watch. The others sign their runs once more, so that it can continue them. */
+  | { readonly kind: 'watching' }
 );
 
 export type EventOf<K extends DeliveryEvent['kind']> = Extract<DeliveryEvent, { readonly kind: K }>;

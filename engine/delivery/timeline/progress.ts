@@ -8,6 +8,7 @@ import { isHook, isJob, splitObjectId } from '../ids.ts';
 import type { Situation } from '../situation.ts';
 import { type AppliedPredicate, appliedSummary } from './applied.ts';
 import { type EventOf, failedRun, GONE } from './events.ts';
+import { imagesOfSet, isRevoked } from './running.ts';
 import { isInForce } from './timeline.ts';
 
 /** A statement that is due. */
@@ -22,13 +23,15 @@ export interface Evidence {
   readonly isSent: (id: string) => boolean;
   /** Absent on a server without a connection. */
   readonly inspection?: Inspection | undefined;
+  /** Whether the environment takes part in a promotion, so that reports list their images. */
+  readonly listsImages?: boolean;
 }
 
 /** `unready` is applied too. `unconfirmed` does not block a set, while `missing` and `unreadable` do. */
 type ObjectState = 'applied' | 'unready' | 'unconfirmed' | 'missing' | 'unreadable';
 
 /** A set in force, with the parts of its last report since it started. */
-interface StartedSet {
+export interface StartedSet {
   readonly set: ApprovedSet;
   readonly start: EventOf<'started'>;
   readonly summary: string | undefined;
@@ -40,13 +43,13 @@ const PRUNING_MS = 30_000;
 
 /** Returns a report for each set in force whose state differs from its last report. A set is followed until it is ready. */
 export function dueReports(situation: Situation, evidence: Evidence): readonly DueReport[] {
-  const isFinal = (summary = ''): boolean =>
+  const isFinal = (started: StartedSet): boolean =>
     evidence.inspection === undefined
-      ? /^(?:complete|admitted)/.test(summary)
-      : summary.split(' ').length > 4;
+      ? /^(?:complete|admitted)/.test(started.summary ?? '')
+      : wasReady(started);
   let leftovers: ReadonlyMap<string, readonly string[]> | undefined;
   return startedSets(situation)
-    .filter(({ summary }) => !isFinal(summary))
+    .filter((started) => !isFinal(started))
     .flatMap((started) => {
       leftovers ??= leftoversIn(situation, evidence);
       const applied = appliedOf(started, leftovers.get(started.set.digest) ?? [], situation, evidence);
@@ -54,6 +57,33 @@ export function dueReports(situation: Situation, evidence: Evidence): readonly D
         ? []
         : [{ set: started.set, applied }];
     });
+}
+
+/** Whether the last report about a set has `readyAt`. */
+export const wasReady = ({ summary = '' }: StartedSet): boolean => summary.split(' ').length > 4;
+
+/** The last report about a set once more, with its images. Undefined if that report is outdated, so that a new one is due. */
+export function repeatedReport(
+  started: StartedSet,
+  situation: Situation,
+  evidence: Evidence,
+): DueReport | undefined {
+  const { set, summary = '' } = started;
+  const repeats = situation.timeline.reported.get(set.digest)?.time;
+  const [status, , , completeAt, readyAt] = summary.split(' ');
+  const time = situation.now.toISOString();
+  const { unready, unconfirmed } = objectStates(started, situation, evidence);
+  const lists = { missing: [], extra: [], unreadable: [], unconfirmed, unready: readyAt ? [] : unready };
+  const applied: DueReport['applied'] | undefined =
+    status === 'complete' || status === 'admitted'
+      ? {
+          ...{ ...aboutSet(set, lists, situation, evidence), time, status },
+          ...{ ...(completeAt && { completeAt }), ...(readyAt && { readyAt }) },
+        }
+      : appliedOf(started, leftoversIn(situation, evidence).get(set.digest) ?? [], situation, evidence);
+  return repeats === undefined || applied === undefined || appliedSummary(applied) !== summary
+    ? undefined
+    : { set, applied: { ...applied, repeats } };
 }
 
 /** The number of sets whose last report is `partial` or `extra`. A set that only lacks objects which later sets took over is left out. */
@@ -71,7 +101,7 @@ export const countIncomplete = (situation: Situation, evidence: Evidence): numbe
 
 const isBlocking = (state: ObjectState): boolean => state === 'missing' || state === 'unreadable';
 
-const startedSets = ({ timeline, catalogue }: Situation): readonly StartedSet[] =>
+export const startedSets = ({ timeline, catalogue }: Situation): readonly StartedSet[] =>
   [...timeline.started.values()].flatMap((start) => {
     if (!isInForce(timeline, start.set)) return [];
     const set = catalogue.recordsOf(start.set).find(({ record }) => timeline.confirmed.has(record));
@@ -89,40 +119,64 @@ function appliedOf(
 ): DueReport['applied'] | undefined {
   const { set, start, summary = '' } = started;
   const [before, , , completeAt] = summary.split(' ');
-  const states = new Map<ObjectState, string[]>();
-  for (const [id, object] of set.objects) {
-    const state = stateOf(id, object, started, situation, evidence);
-    // A later difference is drift. It does not take back that the set was complete.
-    if (before === 'complete' && (isBlocking(state) || (state === 'unready' && completeAt !== undefined)))
-      return undefined;
-    states
-      .set(state, states.get(state) ?? [])
-      .get(state)
-      ?.push(id);
-  }
-  const [unready = [], unconfirmed = [], unreadable = []] = (
-    ['unready', 'unconfirmed', 'unreadable'] as const
-  ).map((state) => states.get(state));
-  const missing = [...(states.get('missing') ?? []), ...unreadable];
+  const { unready, unconfirmed, unreadable, missing } = objectStates(started, situation, evidence);
+  // A later difference is drift. It does not take back that the set was complete.
+  if (before === 'complete' && (missing.length > 0 || (unready.length > 0 && completeAt !== undefined)))
+    return undefined;
   const done = evidence.inspection === undefined ? 'admitted' : 'complete';
   // The kinds that a complete set has removed may not be watched any more.
   const extra = completeAt === undefined ? leftovers : [];
   const status = missing.length > 0 ? 'partial' : extra.length > 0 ? 'extra' : done;
   if ((before === 'complete' && status !== done) || !isDue(status, started, situation)) return undefined;
   const time = new Date(Math.max(situation.now.getTime(), Date.parse(start.time))).toISOString();
-  const lists = { missing, extra, unconfirmed, unseen: unconfirmed, unreadable, unready };
-  const listed = (name: keyof typeof lists): readonly string[] => lists[name].toSorted().slice(0, MOST_IDS);
   return {
-    ...{ environment: situation.environment.name, time, record: { sha256: set.record }, status },
+    ...aboutSet(set, { missing, extra, unconfirmed, unreadable, unready }, situation, evidence),
+    ...{ time, status },
     ...(status === 'complete' && { completeAt: completeAt ?? time }),
     ...(status === 'complete' && unready.length === 0 && { readyAt: time }),
+  };
+}
+
+type ObjectLists = Readonly<Record<Exclude<ObjectState, 'applied'> | 'extra', readonly string[]>>;
+
+/** The ids of a set's objects by their state. `missing` includes the unreadable ones. */
+function objectStates(
+  started: StartedSet,
+  situation: Situation,
+  evidence: Evidence,
+): Omit<ObjectLists, 'extra'> {
+  const states = Map.groupBy(started.set.objects, ([id, object]) =>
+    stateOf(id, object, started, situation, evidence),
+  );
+  const ids = (state: ObjectState): readonly string[] => (states.get(state) ?? []).map(([id]) => id);
+  return {
+    ...{ unready: ids('unready'), unconfirmed: ids('unconfirmed'), unreadable: ids('unreadable') },
+    missing: [...ids('missing'), ...ids('unreadable')],
+  };
+}
+
+/** The fields of a report that describe the set and its objects. */
+function aboutSet(
+  set: ApprovedSet,
+  { missing, extra, unconfirmed, unreadable, unready }: ObjectLists,
+  situation: Situation,
+  { listsImages }: Evidence,
+): Omit<DueReport['applied'], 'time' | 'status'> {
+  const listed = (ids: readonly string[]): readonly string[] => ids.toSorted().slice(0, MOST_IDS);
+  const { application, revision } = set;
+  return {
+    ...{ environment: situation.environment.name, record: { sha256: set.record } },
     counts: {
       ...{ objects: set.objects.size, missing: missing.length, extra: extra.length },
       ...{ unconfirmed: unconfirmed.length, unseen: unconfirmed.length },
       ...{ unreadable: unreadable.length, unready: unready.length },
     },
-    ...{ missing: listed('missing'), extra: listed('extra'), unconfirmed: listed('unconfirmed') },
-    ...{ unseen: listed('unseen'), unreadable: listed('unreadable'), unready: listed('unready') },
+    ...{ missing: listed(missing), extra: listed(extra), unconfirmed: listed(unconfirmed) },
+    ...{ unseen: listed(unconfirmed), unreadable: listed(unreadable), unready: listed(unready) },
+    ...(listsImages && {
+      ...{ ...(application !== undefined && { application }), ...(revision !== undefined && { revision }) },
+      images: isRevoked(set, situation) ? [] : imagesOfSet(set),
+    }),
   };
 }
 

@@ -130,7 +130,7 @@ export function mayBeEvents(payload: Uint8Array): boolean {
 
 /**
  * Reads a statement that a webhook has written. The caller must have verified that the key of a webhook signed it.
- * A report on how complete a set is (`applied/v1`) becomes one event `reported`, and `drift/v1` and `comparison/v1` become
+ * A report on how complete a set is (`applied/v1`) becomes the events of `reportEvents`, and `drift/v1` and `comparison/v1` become
  * the events `drift` and `compared`. Undefined for other statements.
  */
 export function readEvents(payload: Uint8Array): Events | undefined {
@@ -152,13 +152,21 @@ export function readEvents(payload: Uint8Array): Events | undefined {
   const subjects = at(statement, 'subject');
   const set = Array.isArray(subjects) ? textAt(subjects[0], 'digest', 'sha256') : undefined;
   if (type !== APPLIED_TYPE || set === undefined || !isApplied(predicate)) return undefined;
-  const { environment, cluster, time } = predicate;
-  return {
-    environment,
-    cluster,
-    time,
-    events: [{ kind: 'reported', set, time, summary: appliedSummary(predicate) }],
-  };
+  const { environment, cluster, time, repeats = time } = predicate;
+  return { environment, cluster, time: repeats, events: reportEvents(set, predicate) };
+}
+
+/** The events that an `applied/v1` statement stands for. */
+export function reportEvents(
+  set: string,
+  applied: Omit<AppliedPredicate, 'cluster'>,
+): readonly DeliveryEvent[] {
+  const { time, repeats = time, application, images, runs = [] } = applied;
+  return [
+    { kind: 'reported', set, time: repeats, summary: appliedSummary(applied) },
+    ...(images === undefined ? [] : [{ kind: 'listed', set, record: applied.record.sha256, time } as const]),
+    ...runs.map((run) => ({ kind: 'ran', application, run, time }) as const),
+  ];
 }
 
 const hasScope = (value: unknown): boolean =>

@@ -35,6 +35,12 @@ export interface Timeline {
   readonly permitted: Map<string, LastKnownContent>;
   readonly overridden: Map<string, EventOf<'overridden'>>;
   readonly drift: Map<string, EventOf<'drift'>>;
+  /** By the digest of the record. */
+  readonly listed: Map<string, EventOf<'listed'>>;
+  /** By `runKey`: the runs that go on, and the `until` of the last one that has ended. Replicas may have begun two at once. */
+  readonly runs: Map<string, readonly EventOf<'ran'>[]>;
+  readonly endedRuns: Map<string, string>;
+  watching?: EventOf<'watching'>;
   /** The latest comparison of everything. Absent if the cluster was never compared, so that drift is unknown. */
   compared?: EventOf<'compared'>;
   /** Set once people have signed a reinstatement for this cluster, so that records count here although the Project does not list it. */
@@ -57,6 +63,9 @@ export const emptyTimeline = (): Timeline => ({
   permitted: new Map(),
   overridden: new Map(),
   drift: new Map(),
+  listed: new Map(),
+  runs: new Map(),
+  endedRuns: new Map(),
   latest: '',
 });
 
@@ -123,9 +132,35 @@ export function applyEvent(timeline: Timeline, event: DeliveryEvent): void {
     case 'reported':
       keepLatest(timeline.reported, event.set, event);
       break;
+    case 'listed':
+      keepLatest(timeline.listed, event.record, event);
+      break;
+    case 'ran':
+      applyRun(timeline, event);
+      break;
+    case 'watching':
+      if (time >= (timeline.watching?.time ?? '')) timeline.watching = event;
+      break;
     case 'enrolled':
       timeline.enrolled = event;
   }
+}
+
+/** The key of an image of an application. */
+export const runKey = (application: string | undefined, image: string): string =>
+  `${image} ${application ?? ''}`;
+
+/** Of two statements about one run, the one that reaches further counts. An end counts for every run that had begun by then. */
+function applyRun({ runs, endedRuns }: Timeline, event: EventOf<'ran'>): void {
+  const { image, from, until, ended } = event.run;
+  const key = runKey(event.application, image);
+  if (ended !== undefined && until > (endedRuns.get(key) ?? '')) endedRuns.set(key, until);
+  const known = runs.get(key) ?? [];
+  const isKnown = known.some(({ run }) => run.from === from && run.until >= until);
+  const all = isKnown ? known : [...known.filter(({ run }) => run.from !== from), event];
+  const open = all.filter(({ run }) => run.from > (endedRuns.get(key) ?? ''));
+  if (open.length > 0) runs.set(key, open);
+  else runs.delete(key);
 }
 
 /** The event that ended a set. Undefined if the set is in force, or never was. */
@@ -157,7 +192,9 @@ export function eventsOf(timeline: Timeline, since: string): readonly DeliveryEv
     !id.startsWith('apps/StatefulSet/') &&
     [timeline.claims.get(id), timeline.seen.get(id)].every((one) => one?.digest === GONE && one.time < since);
   const { started, confirmed, replaced, reported, admitted, revoked, helmRollbacks, drift } = timeline;
-  const ofSets = [started, confirmed, replaced, reported].flatMap((events) => [...events.values()]);
+  const ofSets = [started, confirmed, replaced, reported, timeline.listed].flatMap((events) => [
+    ...events.values(),
+  ]);
   const isDrifted = (id: string): boolean => drift.get(id)?.drift !== undefined;
   const claims = [...timeline.claims].filter(([id]) => !isForgotten(id));
   const contents = (kind: 'seen' | 'stored' | 'permitted'): readonly DeliveryEvent[] => {
@@ -183,6 +220,7 @@ export function eventsOf(timeline: Timeline, since: string): readonly DeliveryEv
       ({ id, time }) => time >= since || isDrifted(id),
     ),
     ...revoked.values(),
+    ...[...timeline.runs.values()].flat(),
     ...[...helmRollbacks.values()].filter(({ time }) => time >= since),
     ...[timeline.enrolled, timeline.compared].filter((event) => event !== undefined),
   ];

@@ -3,11 +3,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
-import { openConnection } from '../../../cli/server/connection.ts';
 import { readDocuments } from '../../../engine/manifest/index.ts';
 import { listSet } from '../../../engine/record/set.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../../project/installation.ts';
+import { openConnection } from '../../../project/server/connection.ts';
 import { ADDRESSES } from '../../../ui/site/index.ts';
 import { ISSUER as GITLAB } from '../../attest/tokens/provider.ts';
 import { freePort } from '../../postgres/server.ts';

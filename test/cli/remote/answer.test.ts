@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { parseTrust } from '../../../attest/index.ts';
 import { postCheck } from '../../../cli/check/server/request.ts';
 import { type ExpectedResponse, verifyCheckResponse } from '../../../cli/check/server/response.ts';
-import { openConnection } from '../../../cli/server/connection.ts';
+import { openConnection } from '../../../project/server/connection.ts';
 import { CA, TLS } from '../../webhook/harness.ts';
 import { countersign } from '../world.ts';
 import { podOf, type Running, remove, type Shop, serve, shopOf } from './shop.ts';

@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { parseTrust } from '../../../attest/index.ts';
 import { generateKeyPair, readSigner } from '../../../attest/sign/key.ts';
 import { readContent, requestChange, sendStatement } from '../../../cli/server/changes.ts';
-import { openConnection } from '../../../cli/server/connection.ts';
 import { verifiedContent } from '../../../cli/server/content.ts';
 import type { Server } from '../../../cli/server/server.ts';
 import { signEnvelope } from '../../../cli/sign/key.ts';
@@ -22,6 +21,7 @@ import { findInstallation } from '../../../project/installation.ts';
 import { draftBytes } from '../../../project/people/draft.ts';
 import { approvalDraft, rejectionDraft } from '../../../project/people/drafts.ts';
 import { findProject } from '../../../project/project.ts';
+import { openConnection } from '../../../project/server/connection.ts';
 import { AUDIENCE, GITLAB_JOB, ISSUER, jwksOf, providerKey, sign } from '../../attest/tokens/provider.ts';
 import { reviewOf } from '../harness.ts';
 

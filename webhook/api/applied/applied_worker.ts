@@ -7,17 +7,25 @@ import { messageOf } from '../../../base/error.ts';
 import { serveCalls } from '../../../base/threads/thread.ts';
 import { type AppliedLedger, type AppliedQuery, openApplied } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
+import type { EvidenceQuery } from '../../../project/process/search.ts';
 
 /** The records that a search found, or the reason why it failed. */
-export type AppliedSearchResult = { readonly records: readonly object[] } | { readonly failure: string };
+export type AppliedSearchResult =
+  | Awaited<ReturnType<AppliedLedger['evidence']>>
+  | { readonly failure: string };
+
+/** A search for one set, or for the images of a promotion. */
+export type AppliedSearch = AppliedQuery | EvidenceQuery;
 
 const place: LedgerLocation = workerData;
 let ledger: AppliedLedger | undefined;
 
-async function find(awaited: AppliedQuery): Promise<AppliedSearchResult> {
+async function find(query: AppliedSearch): Promise<AppliedSearchResult> {
   try {
     ledger ??= await openApplied(place);
-    return { records: await ledger.about(awaited) };
+    return 'images' in query
+      ? await ledger.evidence(query)
+      : { records: await ledger.about(query), revoked: [] };
   } catch (error) {
     return { failure: messageOf(error) };
   }

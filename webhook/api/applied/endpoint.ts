@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The HTTP endpoint `POST /v1/applied`. A CI job (`countersign wait --server`) polls it to learn whether an approved set of objects has
-// been applied. The response holds the signed records about that set, so that the job can verify them.
+// been applied. The response holds the signed records about that set, so that the job can verify them. With `?about=images` it
+// gives the evidence for a promotion instead (evidence.ts).
 import { hash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { failureOf } from '../../../base/error.ts';
@@ -11,21 +12,25 @@ import { readListing } from '../../../engine/record/listing.ts';
 import type { ClusterApi } from '../../../kube/index.ts';
 import type { AppliedQuery } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
+import type { EvidenceReader } from '../../../project/process/exchange.ts';
 import { WebhookError } from '../../error.ts';
 import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
 import { isRequestError, refuse, sendJson, warningsField } from '../../http/reply.ts';
 import { failureEvent, type Log } from '../../observability/log.ts';
-import { requestedEnvironment, verifyReader } from '../check/caller.ts';
+import { type CallerRules, queryOf, requestedEnvironment, verifyReader } from '../check/caller.ts';
 import { type CheckService, httpStatusOf } from '../check/endpoint.ts';
-import { callerRefused } from '../identity.ts';
+import { callerRefused, type IdentityOptions } from '../identity.ts';
 import type { JobWarnings } from '../warnings.ts';
+import { verifyAsker } from './evidence.ts';
 import { openAppliedThread } from './thread.ts';
 
 /** The ledger to search, and the client of the API server if the server has one. */
 export interface AppliedSettings {
   readonly place: LedgerLocation;
   readonly api?: Pick<ClusterApi, 'ask'> | undefined;
+  /** Answers questions about the images of the server's environments. */
+  readonly evidence?: EvidenceReader;
 }
 
 interface AppliedEndpointOptions extends AppliedSettings {
@@ -43,11 +48,15 @@ export interface AppliedEndpoint {
   close(): Promise<void>;
 }
 
+/** Makes the answer to the body of a request whose headers are verified. */
+type Responder = (body: Buffer) => Promise<object>;
+
 const MOST_WAITING = 32;
 
 export function openAppliedEndpoint({
   place,
   api,
+  evidence,
   checks,
   warnings,
   limits,
@@ -65,35 +74,53 @@ export function openAppliedEndpoint({
    */
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     checkHeaders(request, limits);
-    const environment = requestedEnvironment(request, '/v1/applied');
-    const rules = checks?.callerRules();
-    if (checks === undefined || rules === undefined)
-      throw callerRefused('the Project of the server trusts no issuer of id tokens');
-    const { serverKey, uses } = checks;
-    const caller = await verifyReader(request, environment, { ...rules, serverKey, uses, now: now() });
+    const isAboutImages = evidence !== undefined && queryOf(request).get('about') === 'images';
+    const respond = isAboutImages ? await aboutImages(request, evidence) : await aboutSet(request);
     // If the caller has disconnected meanwhile, reading the body would never end.
     const body = request.destroyed ? undefined : await readBody(request, limits, memory);
     if (body === undefined) return;
     waiting += 1;
     try {
-      caller.checkBody(body);
       if (waiting > MOST_WAITING)
         throw new WebhookError('SERVER_BUSY', `${MOST_WAITING} searches are waiting`, { hint: 'try again' });
+      sendJson(
+        response,
+        200,
+        JSON.stringify({ apiVersion: 'countersign.dev/v1alpha1', ...(await respond(body)) }),
+      );
+    } finally {
+      waiting -= 1;
+      memory.bytes -= body.length;
+    }
+  }
+
+  function callerRules(): CallerRules & IdentityOptions {
+    const rules = checks?.callerRules();
+    if (checks === undefined || rules === undefined)
+      throw callerRefused('the Project of the server trusts no issuer of id tokens');
+    return { ...rules, serverKey: checks.serverKey, uses: checks.uses, now: now() };
+  }
+
+  async function aboutImages(request: IncomingMessage, read: EvidenceReader): Promise<Responder> {
+    const questionsIn = await verifyAsker(request, callerRules());
+    return async (body) => ({ kind: 'EvidenceAnswer', environments: await read(questionsIn(body)) });
+  }
+
+  async function aboutSet(request: IncomingMessage): Promise<Responder> {
+    const environment = requestedEnvironment(request, '/v1/applied');
+    const caller = await verifyReader(request, environment, callerRules());
+    return async (body) => {
+      caller.checkBody(body);
       const records = await thread.about(parseAppliedRequest(body, environment));
       // Other clusters may share the ledger, so the caller must learn which cluster this is. The uid of kube-system identifies it.
       uid ??= textAt((await api?.ask({ path: '/api/v1/namespaces/kube-system' }))?.value, 'metadata', 'uid');
-      const answer = {
-        apiVersion: 'countersign.dev/v1alpha1',
+      return {
         kind: 'AppliedAnswer',
         cluster: { uid },
         records,
         ...warningsField(warnings(true, environment)),
       };
-      sendJson(response, 200, JSON.stringify(answer));
-    } finally {
-      waiting -= 1;
-      memory.bytes -= body.length;
-    }
+    };
   }
 
   function onError(request: IncomingMessage, response: ServerResponse, error: unknown): void {

@@ -6,14 +6,15 @@ import { oneAtATime } from '../../../base/async.ts';
 import { messageOf } from '../../../base/error.ts';
 import { openThread } from '../../../base/threads/thread.ts';
 import { workerFile } from '../../../base/threads/worker.ts';
-import type { AppliedQuery } from '../../../project/ledger/applied.ts';
+import type { AppliedLedger, AppliedQuery } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
-import type { AppliedSearchResult } from './applied_worker.ts';
+import type { AppliedSearch, AppliedSearchResult } from './applied_worker.ts';
 
 /** Searches a ledger. The thread starts with the first search, and ends after it has been idle for a while. */
 export interface AppliedThread {
   /** Returns the signed records about the set that a job waits for. Rejects with {AttestError} LEDGER_UNAVAILABLE */
   about(awaited: AppliedQuery): Promise<readonly object[]>;
+  readonly evidence: AppliedLedger['evidence'];
   close(): Promise<void>;
 }
 
@@ -22,7 +23,7 @@ const IDLE_MS = 30_000;
 const SEARCH_MS = 60_000;
 
 export function openAppliedThread(place: LedgerLocation): AppliedThread {
-  const thread = openThread<AppliedQuery, AppliedSearchResult>({
+  const thread = openThread<AppliedSearch, AppliedSearchResult>({
     file: workerFile('applied_worker.ts', import.meta.url),
     data: place,
     // The clients of a database and of an object store find their credentials in the environment.
@@ -39,7 +40,7 @@ export function openAppliedThread(place: LedgerLocation): AppliedThread {
   };
 
   /** Runs one search, and ends the thread if it takes longer than SEARCH_MS. The thread starts again with the next call. */
-  async function search(awaited: AppliedQuery): Promise<AppliedSearchResult> {
+  async function search(awaited: AppliedSearch): Promise<AppliedSearchResult> {
     closed.signal.throwIfAborted();
     clearTimeout(idle);
     const deadline = AbortSignal.timeout(SEARCH_MS);
@@ -55,16 +56,17 @@ export function openAppliedThread(place: LedgerLocation): AppliedThread {
     }
   }
 
-  async function about(awaited: AppliedQuery): Promise<readonly object[]> {
+  async function find(awaited: AppliedSearch): ReturnType<AppliedLedger['evidence']> {
     const found = await search(awaited).catch((error: unknown) => ({ failure: messageOf(error) }));
-    if ('records' in found) return found.records;
+    if ('records' in found) return found;
     // After a failure the thread is ended, so that the next search opens the ledger afresh.
     await end();
     throw new AttestError('LEDGER_UNAVAILABLE', `the ledger cannot be searched: ${found.failure}`);
   }
 
   return {
-    about: (awaited) => inTurn(() => about(awaited)),
+    about: async (awaited) => (await inTurn(() => find(awaited))).records,
+    evidence: (query) => inTurn(() => find(query)),
     close: () => {
       closed.abort();
       return end();

@@ -109,7 +109,8 @@ function withoutReport(timeline: Timeline, report: unknown, awaited: AwaitedSet)
     return { state: 'denied', message: `the record no longer counts: ${revoked.message}` };
   const end = endOfSet(timeline, set);
   if (end !== undefined) return waiting(`set sha256:${end.by} replaced this set at ${end.time}`);
-  const [startedAt, reportedAt] = [timeline.started.get(set)?.time, textAt(report, 'time')];
+  const startedAt = timeline.started.get(set)?.time;
+  const reportedAt = textAt(report, 'repeats') ?? textAt(report, 'time');
   if (startedAt === undefined && reportedAt === undefined && timeline.admitted.has(set))
     return waiting(
       'the webhook has allowed objects of the set, but the server has found none in the cluster',

@@ -6,13 +6,23 @@ import { type Duplex, PassThrough } from 'node:stream';
 import { AttestError } from '../../attest/error.ts';
 import { exchange, type HttpRequest, type HttpResponse, send } from '../../attest/oci/http.ts';
 import { proxyAgentOptions, usableProxyFor } from '../../attest/oci/proxy.ts';
+import { CodedError } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { at, textsAt } from '../../base/json/fields.ts';
 import { parseStrict } from '../../base/json/strict.ts';
 import { MIB } from '../../base/units.ts';
-import { EngineError } from '../../engine/index.ts';
-import { ClusterError } from '../../kube/error.ts';
-import type { ServerRequest } from './server.ts';
+import { EngineError } from '../../engine/error.ts';
+
+/** One request. With a body it is a POST, and otherwise a GET. */
+export interface ServerRequest {
+  /** The path with its query, such as `/v1/changes?environment=production`. */
+  readonly path: string;
+  readonly body?: Uint8Array;
+  /** The name of the result in messages, such as `decision`. */
+  readonly resultName: string;
+  /** Two minutes by default. */
+  readonly timeoutMs?: number;
+}
 
 /** The address of a server, and how its certificate is verified. */
 export interface ServerAddress {
@@ -118,7 +128,7 @@ function transmit(request: HttpRequest, { url, dial }: ServerAddress): Promise<H
 function failureOf(cause: unknown, resultName: string, hint: string): unknown {
   if (!(cause instanceof AttestError)) return cause;
   // A port-forward has failed. Callers try again while a server is unavailable, as during its restart.
-  if (cause.cause instanceof ClusterError) {
+  if (cause.cause instanceof CodedError && cause.cause.code.startsWith('CLUSTER_')) {
     const { code, message, hint: own = hint } = cause.cause;
     if (code !== 'CLUSTER_UNAVAILABLE') return cause.cause;
     return new AttestError('SERVER_UNAVAILABLE', `the server gives no ${resultName}: ${message}`, {
