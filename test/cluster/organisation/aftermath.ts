@@ -41,15 +41,21 @@ async function notified({ receiver: { messages } }: Stage, { id }: Delivered): P
   expectSame('messages to the other team', sentTo('SHOP_CHAT'), []);
 }
 
-/** The auditor has the real clock, an empty home, and only the bundle and the Project's files. */
-async function audit(stage: Stage, { output }: Delivered): Promise<void> {
+/** The auditor has the real clock, an empty home, and only the two folders that `deploy` has left. */
+async function audit(stage: Stage, { id, output }: Delivered): Promise<void> {
   const [cwd, HOME] = [join(stage.work, '../audit'), join(stage.work, '../auditor')];
   mkdirSync(HOME);
-  for (const path of ['countersign.yaml', 'teams', 'change.tar.gz'])
+  for (const path of [`.countersign/deployed/${id}`, `.countersign/deployed/${id}.project`])
     cpSync(join(stage.work, path), join(cwd, path), { recursive: true });
   const TIME = /^verify: .* --at (\S+)/m.exec(output)?.[1] ?? 'missing';
   const PATH = stage.terminal('alice').env['PATH'] ?? '';
-  const env = { PATH, HOME, TIME, KUBECONFIG: '/dev/null', XDG_CACHE_HOME: '', SSH_AUTH_SOCK: '' };
+  const env = { PATH, HOME, TIME, ID: id, KUBECONFIG: '/dev/null', XDG_CACHE_HOME: '', SSH_AUTH_SOCK: '' };
   const [verified = ''] = await stage.guide.run('verify', { cwd, env });
-  expectParts('the result', verified, ['pay/staging', 'errors', 'bob']);
+  expectParts('the result', verified, [
+    'soak: ',
+    'ran in "pay/staging"',
+    'metric: "errors"',
+    'freeze: none',
+    'bob',
+  ]);
 }
