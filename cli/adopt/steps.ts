@@ -2,6 +2,7 @@
 // For `adopt`, which writes a cluster's running objects to files: formats the next steps that turn these files into the first approved set.
 
 import { shellWord } from '../../base/escape/shell.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import { serverFor } from '../../engine/config/server.ts';
@@ -23,7 +24,7 @@ export function adoptionSteps({ project, projectFile, environment, folder }: Nex
   const own = projectFile === undefined ? '' : ` --project ${shellWord(projectFile)}`;
   const objects = `${shellWord(folder)}/*.yaml --env ${shellWord(environment.name)}${own}`;
   const [record, bundle] = [shellWord(`${folder}.record.json`), shellWord(`${folder}.change`)];
-  const rules = environment.approvals ?? [];
+  const rules = requiredRules(environment.approvals);
   const target = (project.recordSources ?? []).length > 0 ? '' : ' oci://REGISTRY/REPOSITORY';
   // Approvals and records are bound to the Project, so it must be changed first.
   const protect = `add to environment ${JSON.stringify(environment.name)} in the Project: require: [policy, record], enforceRecord: warn`;

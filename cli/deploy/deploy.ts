@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `countersign deploy`: asks for a change, waits for its approvals, applies it, and confirms it.
+// `countersign deploy`: asks for a change, waits for its approvals, its soak and the end of a freeze, applies it, and confirms it.
 // - plan.ts, rollback.ts and remove.ts find out what to ask for and how to apply it. They only read and make dry runs.
 // - request.ts asks the server, with the links of links.ts, and approvals.ts waits.
 // - delivery.ts chooses the way: the user's Helm (helm/upgrade.ts), a program (program.ts), or server-side apply (apply.ts, objects.ts, cluster.ts,
@@ -26,20 +26,21 @@ import { reportingErrors } from '../output/error_report.ts';
 import { parseTargets, type ReportTarget, reserveReportSpace } from '../output/report.ts';
 import { readApplication } from '../server/changes.ts';
 import { clusterOf, openServer, protectedEnvironment } from '../server/index.ts';
-import { gitOpsObjectsOf } from '../wait/deliverers.ts';
+import { type GitOpsObject, gitOpsObjectsOf } from '../wait/deliverers.ts';
 import { durationOf } from '../wait/flags.ts';
+import type { WaitOutcome } from '../wait/follow.ts';
 import { EXITS } from '../wait/wait.ts';
-import { awaitRelease } from './approvals.ts';
+import { awaitRelease, waitingAgain } from './approvals.ts';
 import { type ClusterObjects, clusterObjects } from './cluster.ts';
 import { isDelegated } from './delivery.ts';
-import { ApplyError, type Deployment, type Plan } from './deployment.ts';
+import { ApplyError, type Change, type Deployment, type Plan } from './deployment.ts';
 import { applicationOf, DEPLOY_FLAGS, isBareRollback } from './flags.ts';
 import { followChange, gitOpsTargets } from './follow.ts';
 import { planChange } from './plan.ts';
 import { programsEnded } from './program.ts';
 import { keepRecord } from './record.ts';
 import { planRemoval } from './remove.ts';
-import { type Outcome, showChange, showResult } from './report.ts';
+import { showChange, showResult } from './report.ts';
 import { provedSet } from './request.ts';
 import { onlyApplication, planRollback } from './rollback.ts';
 
@@ -50,6 +51,7 @@ export const deploy: Command = {
   details: [
     'PATH is what check takes. A chart is applied by your helm, and anything else by server-side apply. Nothing is touched before the approvals.',
     'COMMAND applies the objects instead. It gets them as a List on standard input, and in the file that COUNTERSIGN_OBJECTS names.',
+    'It also waits for a soak and for the end of a freeze. A rollback needs neither.',
     'You can interrupt deploy at any point: the same command continues the same change.',
     'Exit code: 0 stored and ready; 1 denied, rejected or superseded; 2 to 5 are errors; 6 partial or failed; 7 still waiting.',
   ].join('\n'),
@@ -197,7 +199,7 @@ async function carryOut(
   targets: readonly ReportTarget[],
   deployment: Deployment,
 ): Promise<ExitCode> {
-  const { args, io, stopped } = deployment;
+  const { args, io } = deployment;
   const asked = await plan.ask();
   await showChange(asked, plan, deployment);
   const { decision } = asked.view;
@@ -209,36 +211,48 @@ async function carryOut(
     return 1;
   }
   const deliverers = await gitOpsTargets(asked.objects, deployment);
-  const change = await awaitRelease(
-    asked,
-    plan,
-    args.has('no-wait') ? 0 : durationOf(args, 'timeout', '1h'),
-    deployment,
-  );
-  const { state, note, isKnown } = change.view;
-  if (state !== 'released' || !isKnown) {
-    const isWaiting = state === 'waiting' || state === 'released';
-    const message =
-      state === 'released' ? 'it is approved, but a replica of the server does not know it yet' : note;
-    const result = isWaiting ? 'waiting' : 'denied';
-    await showResult(
-      { change, plan, outcome: { result, sources: [{ source: 'server', state: result, message }] } },
-      targets,
-      deployment,
-    );
-    return isWaiting ? 7 : 1;
+  const stated = args.has('timeout') ? durationOf(args, 'timeout', '1h') : undefined;
+  const patience = { startMs: io.now().getTime(), timeoutMs: args.has('no-wait') ? 0 : stated };
+  for (let change = asked; ; ) {
+    change = await awaitRelease(change, plan, patience, deployment);
+    const { state, note, isKnown } = change.view;
+    if (state !== 'released' || !isKnown) {
+      const isWaiting = state === 'waiting' || state === 'released';
+      const message =
+        state === 'released' ? 'it is approved, but a replica of the server does not know it yet' : note;
+      const result = isWaiting ? 'waiting' : 'denied';
+      const sources = [{ source: 'server', state: result, message }] as const;
+      await showResult({ change, plan, outcome: { result, sources } }, targets, deployment);
+      return isWaiting ? 7 : 1;
+    }
+    deployment.stopped.throwIfAborted();
+    const kept = keepRecord(change, deployment);
+    const outcome = await applyChange(change, plan, deliverers, deployment);
+    const again = outcome.result === 'applied' ? undefined : await waitingAgain(change, deployment);
+    if (again === undefined) {
+      await showResult({ change, plan, outcome, kept }, targets, deployment);
+      return EXITS[outcome.result];
+    }
+    io.err('a freeze began before the change was applied, so it waits again\n');
+    change = again;
   }
-  stopped.throwIfAborted();
-  const kept = keepRecord(change, deployment);
+}
+
+/** Applies a released change, and follows it until it is ready. */
+async function applyChange(
+  change: Change,
+  plan: Plan,
+  deliverers: readonly GitOpsObject[],
+  deployment: Deployment,
+): Promise<Pick<WaitOutcome, 'result' | 'sources'>> {
+  const { args, io } = deployment;
   io.err(args.has('gitops') ? 'the change is released\n' : 'the change is released; applying it\n');
-  const outcome = await plan.apply(change).then(
-    () => followChange(change, deliverers, durationOf(args, 'timeout', '15m'), deployment),
-    (error: unknown) => {
-      if (!(error instanceof ApplyError)) throw error;
-      const result = error.progress.state === 'denied' ? 'denied' : 'failed';
-      return { result, sources: [{ source: error.source, ...error.progress }] } as const satisfies Outcome;
-    },
-  );
-  await showResult({ change, plan, outcome, kept }, targets, deployment);
-  return EXITS[outcome.result];
+  try {
+    await plan.apply(change);
+    return await followChange(change, deliverers, durationOf(args, 'timeout', '15m'), deployment);
+  } catch (error) {
+    if (!(error instanceof ApplyError)) throw error;
+    const result = error.progress.state === 'denied' ? 'denied' : 'failed';
+    return { result, sources: [{ source: error.source, ...error.progress }] };
+  }
 }

@@ -27,7 +27,17 @@ export interface Change extends ProvedSet {
   /** A rollback has no new decision. */
   readonly view: Pick<
     ChangeView,
-    'state' | 'note' | 'version' | 'isKnown' | 'approvals' | 'titles' | 'statements' | 'page'
+    | 'state'
+    | 'note'
+    | 'version'
+    | 'isKnown'
+    | 'approvals'
+    | 'titles'
+    | 'statements'
+    | 'page'
+    | 'waitsFor'
+    | 'notBefore'
+    | 'trouble'
   > &
     Partial<Pick<ChangeView, 'decision'>>;
 }

@@ -40,15 +40,15 @@ export const DEPLOY_FLAGS: Flags = {
     },
     remove: { help: 'delete the application, with the same approvals as any change' },
   }),
-  'no-wait': { help: 'end with exit code 7 while approvals are missing; the same command continues later' },
+  'no-wait': { help: 'end with exit code 7 while the change waits; the same command continues later' },
   rollback: {
     value: 'ID',
     bare: PREVIOUS,
-    help: 'return to the previous change, without new approvals; after a rollback, only --rollback=ID goes back further',
+    help: 'return to the previous change, without approvals or a soak, also in a freeze; after a rollback, only --rollback=ID goes back further',
   },
   timeout: {
     value: 'DURATION',
-    help: 'how long to wait for approvals (default 1h), and then for ready workloads (default 15m)',
+    help: 'how long to wait for the release (default 1h, after a soak or freeze that ends within a day), and then for ready workloads (default 15m)',
   },
   bundle: {
     value: 'DIR|FILE.tar.gz',

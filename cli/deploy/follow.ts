@@ -16,8 +16,9 @@ import {
 } from '../wait/deliverers.ts';
 import { follow, type ProgressSource, TRANSIENT_ERRORS, type WaitOutcome } from '../wait/follow.ts';
 import { statementsOf } from '../wait/statements.ts';
+import { waitingAgain } from './approvals.ts';
 import { inCluster } from './delivery.ts';
-import type { Change, Deployment, InCluster, Objects } from './deployment.ts';
+import { ApplyError, type Change, type Deployment, type InCluster, type Objects } from './deployment.ts';
 import { liveSample } from './helm/find.ts';
 
 /** How long a failure may last. The server's last report may be from an earlier attempt. */
@@ -50,12 +51,17 @@ export function progressOf(
 }
 
 /** Waits for a server that restarts, and gives up when another change has replaced this one. A rollback begins as a replaced change. */
-function patient(source: ProgressSource, { args }: Deployment): ProgressSource {
+function patient(change: Change, run: Deployment): ProgressSource {
+  const { args } = run;
+  const source = progressOf(change, run);
   async function look(): Promise<Progress> {
     const progress = await source.look().catch((error: unknown) => {
       if (!TRANSIENT_ERRORS.includes(codeOf(error))) throw error;
       return waiting(messageOf(error));
     });
+    // Flux and Argo CD apply in their own time, so a freeze may begin first.
+    const frozen = args.has('gitops') && progress.state === 'waiting' && (await waitingAgain(change, run));
+    if (frozen) throw new ApplyError('server', frozen.view.note);
     const isReplaced = / replaced this set at /.test(progress.message) && !args.has('rollback');
     return isReplaced ? { ...progress, state: 'denied' } : progress;
   }
@@ -77,7 +83,7 @@ export function followChange(
   const trigger = api === undefined ? async () => undefined : reconcileRequester(api, targets, run.io);
   return follow(
     {
-      sources: [patient(progressOf(change, run), run), ...deliverers],
+      sources: [patient(change, run), ...deliverers],
       timeoutMs,
       graceMs: GRACE_MS,
       trigger,

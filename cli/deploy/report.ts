@@ -3,9 +3,13 @@
 import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { isApprovalRule } from '../../engine/approvals/index.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
+import { isOpenRole } from '../../engine/delivery/request/roles.ts';
 import { idOf } from '../../engine/delivery/request/state.ts';
 import type { Decision } from '../../engine/index.ts';
+import { isProcessRule } from '../../engine/process/rules.ts';
+import { liftsText } from '../../engine/process/waiting.ts';
 import { withPlaces } from '../../project/discover/trace_findings.ts';
 import { layoutOf } from '../flags/layout.ts';
 import { mayColour } from '../io.ts';
@@ -18,8 +22,8 @@ import type { Change, Deployment, Plan } from './deployment.ts';
 import { isHookObject, leftBehind, only } from './objects.ts';
 import { commandOf, type KeptRecord, projectFlag, verifyCommand } from './record.ts';
 
-/** The end of a run. `waiting` is for approvals, and `timed-out` for the cluster. */
-export interface Outcome {
+/** The end of a run. `waiting` is for the release, and `timed-out` for the cluster. */
+interface Outcome {
   readonly result: WaitOutcome['result'] | 'waiting';
   readonly sources: WaitOutcome['sources'];
 }
@@ -31,14 +35,29 @@ const lines = (all: readonly (string | undefined)[]): string =>
 const pageOf = ({ set, view: { page = '' } }: Change): string | undefined =>
   /^https?:\/\/[\w.:[\]-]+\/[\w./%-]+$/.test(page) && page.endsWith(idOf({ set })) ? page : undefined;
 
-function approveCommand(change: Change, run: Deployment): string {
+function approveCommand(change: Change, run: Deployment, ...flags: readonly string[]): string {
   const isAmbiguous = run.found.project.environments.filter(isProtected).length > 1;
   return commandOf(
     'approve',
     idOf(change),
+    ...flags,
     ...(isAmbiguous ? ['--env', run.environment.name] : []),
     ...projectFlag(run),
   );
+}
+
+/** The commands for the approvers, and for the people who can make an exception. */
+function approveLines(change: Change, run: Deployment): readonly string[] {
+  const { approvals, waitsFor } = change.view;
+  const isWanted = waitsFor === undefined || requiredRules(approvals).some(isOpenRole);
+  return [
+    ...(isWanted ? [`approvers run: ${approveCommand(change, run)}`] : []),
+    ...approvals
+      .filter(isOpenRole)
+      .flatMap(({ role, lifts }) =>
+        lifts ? `to lift ${liftsText(lifts)}: ${approveCommand(change, run, '--role', role)}` : [],
+      ),
+  ];
 }
 
 const placedDecision = (decision: Decision, { read }: Plan): Promise<Decision> | Decision =>
@@ -58,9 +77,16 @@ const contextOf = (
   ...(read && { skipped: read.skipped, sources: read.inputs.sources }),
 });
 
-/** The report of `check`. Missing approvals are no failure in it, because this command waits for them. */
-async function findingsText(whole: Decision, context: ReportContext, plan: Plan): Promise<string> {
-  const findings = (await placedDecision(whole, plan)).findings.filter(({ rule }) => !isApprovalRule(rule));
+/** The report of `check`. What this command waits for is no failure in it. */
+async function findingsText(
+  whole: Decision,
+  context: ReportContext,
+  plan: Plan,
+  isDenied: boolean,
+): Promise<string> {
+  const findings = (await placedDecision(whole, plan)).findings.filter(
+    ({ rule, result }) => !isApprovalRule(rule) && (isDenied || result !== 'fail' || !isProcessRule(rule)),
+  );
   const isPassed = whole.verdict !== 'error' && findings.every(({ result }) => result !== 'fail');
   const text = textReport({ ...whole, findings, verdict: isPassed ? 'allow' : whole.verdict }, context);
   return text.replace(/^(\S*)allowed(?=\S*: \d+ failure)/m, '$1rules passed');
@@ -79,6 +105,7 @@ export async function showChange(change: Change, plan: Plan, run: Deployment): P
         decision,
         { ...contextOf(change, plan, run), colour: say === io.out && mayColour(io), explanation },
         plan,
+        state === 'denied',
       ),
     );
   }
@@ -103,7 +130,7 @@ export async function showChange(change: Change, plan: Plan, run: Deployment): P
     lines([
       `${isRollback ? 'back to change' : 'change'} ${idOf(change)}: ${application} in ${environment.name}${revision === undefined ? '' : `, revision ${revision}`}`,
       page && `link: ${page}`,
-      state === 'waiting' ? `approvers run: ${approveCommand(change, run)}` : undefined,
+      ...(state === 'waiting' ? approveLines(change, run) : []),
     ]),
   );
 }
@@ -134,11 +161,12 @@ export async function showResult(
 ): Promise<void> {
   const { args, io, say, environment, application } = run;
   const { result, sources } = outcome;
-  const { state, approvals, decision } = change.view;
+  const { state, approvals, decision, waitsFor, notBefore } = change.view;
   const bundle = kept?.path;
   const verify = kept && result === 'applied' ? await verifyCommand(change, kept, run) : undefined;
   const word = result === 'denied' && state !== 'released' && state !== 'waiting' ? state : result;
-  const verb = result === 'applied' && args.has('remove') ? `has removed ${application} from` : WORDS[result];
+  const usual = result === 'waiting' && waitsFor !== undefined ? 'is held back in' : WORDS[result];
+  const verb = result === 'applied' && args.has('remove') ? `has removed ${application} from` : usual;
   const text = lines([
     `${word}: change ${idOf(change)} ${verb} ${environment.name}`,
     ...sources.flatMap(({ source, message, details = [] }) => [
@@ -154,7 +182,14 @@ export async function showResult(
   const json = jsonText({
     ...{ apiVersion: 'countersign.dev/v1alpha1', kind: 'DeployResult', result, state },
     ...{ environment: environment.name, application, revision: change.heading?.revision },
-    ...{ id: idOf(change), set: `sha256:${change.set}`, page: pageOf(change), approvals },
+    ...{
+      id: idOf(change),
+      set: `sha256:${change.set}`,
+      page: pageOf(change),
+      approvals,
+      waitsFor,
+      notBefore,
+    },
     ...{ record: change.predicate.id, bundle, verify, sources, findings: decision?.findings ?? [] },
   });
   say(text);

@@ -72,16 +72,17 @@ export async function planRollback(run: Deployment): Promise<Plan> {
     ));
   async function ask(): Promise<Change> {
     const rollback = { application, set: target.set, reason: args.text('reason') };
-    const { page, ...content } = await requestRollback(server, environment.name, rollback);
+    const {
+      page,
+      statements: bundled,
+      ...content
+    } = await requestRollback(server, environment.name, rollback);
     // The objects were verified before, so the response can only confirm them.
     const allowed = allowedSet(
       { ...content, objects: target.content.objects, listing: target.content.listing },
       run,
     );
-    const files = (await readStatements(server, environment.name)).map((bytes) => ({ bytes }));
-    const statements = statementsBehind(restsOnRecord(allowed.predicate), files).map(({ bytes }) =>
-      Buffer.from(bytes).toString('base64'),
-    );
+    const statements = bundled ?? (await statementsOf(allowed, run));
     const view = {
       state: 'released',
       note: '',
@@ -93,6 +94,17 @@ export async function planRollback(run: Deployment): Promise<Plan> {
     return { ...allowed, view: { ...view, statements, ...(page !== undefined && { page }) } };
   }
   return { ask, apply: (change) => apply({ ...change, deletes: added }) };
+}
+
+/** The statements that the record of a set rests on, from a server that sends none with a rollback. */
+async function statementsOf(
+  { predicate }: ProvedSet,
+  { server, environment }: Deployment,
+): Promise<readonly string[]> {
+  const files = (await readStatements(server, environment.name)).map((bytes) => ({ bytes }));
+  return statementsBehind(restsOnRecord(predicate), files).map(({ bytes }) =>
+    Buffer.from(bytes).toString('base64'),
+  );
 }
 
 function targetOf({ args, io, application, current, previous, undone }: Deployment): ProvedSet {

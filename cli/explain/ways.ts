@@ -10,6 +10,7 @@ import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import { ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import type { Severity } from '../../engine/index.ts';
+import { liftsText } from '../../engine/process/waiting.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import { statementsFolder } from '../../project/people/standing.ts';
 import type { LoadedProject } from '../../project/project.ts';
@@ -38,7 +39,7 @@ const fence = (commands: readonly string[]): string => ['```sh', ...commands, '`
 /** Markdown for each role that lacks approvals: who may still approve, and the command. The requester is left out. */
 export function approvalPart(denied: DeniedChange): readonly string[] {
   const { decision, environment, found, paths, signingOf, project } = denied;
-  const { got = [], required = [] } = decision.approvalRule ?? {};
+  const { got = [], required = [], lifting = [] } = decision.approvalRule ?? {};
   // Only a change that the server has stored can be approved by its id. What the webhook has denied must be requested first.
   if (denied.isServed && decision.phase !== 'check' && isProtected(environment))
     return [
@@ -46,14 +47,16 @@ export function approvalPart(denied: DeniedChange): readonly string[] {
       fence([commandLine(['countersign', 'deploy', ...paths, '--env', environment.name, ...project])]),
     ];
   const named = denied.isServed ? [decision.set.digest.sha256.slice(0, ID_DIGITS)] : paths;
-  return (environment.approvals ?? []).flatMap(({ role, count, from }) => {
+  return (environment.approvals ?? []).flatMap(({ role, count, from, lifts }) => {
+    const open = lifting.find((one) => one.role === role)?.lifts;
+    if (lifts !== undefined && open === undefined) return [];
     const counted = got.filter((one) => one.role === role).map(({ person }) => person);
     const wanted = required.find((one) => one.role === role)?.count ?? count;
     if (counted.length >= wanted) return [];
     const names = namesAmong(found.project, from, [...counted, decision.requester?.id ?? '']);
     const command = ['countersign', 'approve', ...named, '--env', environment.name, '--role', role];
     return [
-      `The environment needs ${wanted === 1 ? 'an approval' : `${wanted} approvals`} in the role ${role}, and ${counted.join(' and ') || 'nobody'} ${counted.length > 1 ? 'have' : 'has'} approved. ${orList(names)} may approve:`,
+      `${open ? `To lift ${liftsText(open)}, the` : 'The'} environment needs ${wanted === 1 ? 'an approval' : `${wanted} approvals`} in the role ${role}, and ${counted.join(' and ') || 'nobody'} ${counted.length > 1 ? 'have' : 'has'} approved. ${orList(names)} may approve:`,
       fence([commandLine([...command, ...signingOf(names[0] ?? 'PERSON'), ...project])]),
     ];
   });

@@ -10,8 +10,11 @@ import {
   type SignerConditions,
   signatoriesOf,
 } from '../../engine/approvals/index.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
+import type { Liftable } from '../../engine/config/process.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
+import { liftsText } from '../../engine/process/waiting.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import type { Args, Command } from '../args.ts';
 import { type ExitCode, UsageError } from '../exit.ts';
@@ -42,6 +45,8 @@ export const approvers: Command = {
 interface SigningAction {
   readonly action: 'approve' | 'waive' | 'break-glass' | 'rollback' | 'reinstate';
   readonly role?: string;
+  /** Set if the role is needed only to lift these. */
+  readonly lifts?: readonly Liftable[];
   /** How many different people must sign. */
   readonly count: number;
   readonly people: readonly Signatory[];
@@ -131,15 +136,16 @@ function actionsOf({ found: { project }, environment, io }: SigningContext): rea
     ),
   ];
   return [
-    ...approvals.map(({ role, count, from, imported }) =>
+    ...approvals.map(({ role, count, from, imported, lifts }) =>
       duty(
         {
           action: 'approve',
           role,
           count,
+          ...(lifts && { lifts }),
           ...(imported && { forge: imported.forge }),
           commands: isById
-            ? ['approve ID', 'reject ID --reason TEXT']
+            ? [lifts ? `approve ID --role ${role}` : 'approve ID', 'reject ID --reason TEXT']
             : [`approve PATH… --role ${role}`, `reject PATH… --role ${role} --reason TEXT`],
         },
         { from, uses: ['approval'] },
@@ -179,7 +185,7 @@ function actionsText(
 ): string {
   const { name, approvals = [], deployers } = environment;
   const needs =
-    approvals.length === 0
+    requiredRules(approvals).length === 0
       ? 'needs no approvals'
       : 'needs approvals from people who neither requested nor wrote it';
   const who = deployers
@@ -213,11 +219,11 @@ function actionsText(
   return `${lines.map(oneLine).join('\n')}\n`;
 }
 
-function linesOf({ action, role, count, people, forge, commands }: SigningAction): readonly string[] {
+function linesOf({ action, role, lifts, count, people, forge, commands }: SigningAction): readonly string[] {
   const able = people.filter(({ by }) => by.length > 0).map(({ name, by }) => `${name} (${by.join(' or ')})`);
   const unable = people.filter(({ by }) => by.length === 0).map(({ name }) => name);
   return [
-    `${TITLES[action]}${role === undefined ? '' : ` as ${JSON.stringify(role)}`}: ${count} of ${able.join(', ') || 'nobody'}`,
+    `${lifts ? `lift ${liftsText(lifts)} for one change` : TITLES[action]}${role === undefined ? '' : ` as ${JSON.stringify(role)}`}: ${count} of ${able.join(', ') || 'nobody'}`,
     ...(unable.length === 0 ? [] : [`    no valid key or login for this: ${unable.join(', ')}`]),
     ...(forge === undefined ? [] : [`    approvals in the forge ${JSON.stringify(forge)} count too`]),
     ...commands.map((command) => `    ${command}`),

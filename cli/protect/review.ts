@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Examines a protected environment before `protect` writes it: refuses settings under which nothing could be approved, and warns of surprises.
+
 import { parseSshKey } from '../../attest/ssh/index.ts';
 import { plural, quotedList } from '../../base/text.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { assignRoles } from '../../engine/approvals/roles.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
 import { unrecognisedApprovers } from '../../engine/config/job_users.ts';
@@ -48,16 +50,17 @@ export function refuseUnusable(settings: Settings, environment: Environment): vo
     );
 }
 
-function needed({ approvals = [] }: Environment): string {
+function needed(environment: Environment): string {
+  const approvals = requiredRules(environment.approvals);
   const count = approvals.reduce((sum, rule) => sum + rule.count, 0);
   const roles = approvals.map((rule) => `${rule.count} in role ${JSON.stringify(rule.role)}`);
   return `${plural(count, 'approval')}${roles.length > 1 ? ` (${roles.join(', ')})` : ''} ${count === 1 ? 'is' : 'are'}`;
 }
 
-function countOf(settings: Settings, { approvals = [] }: Environment): string {
+function countOf(settings: Settings, { approvals }: Environment): string {
   const { length } = among(
     settings,
-    approvals.flatMap(({ from }) => from),
+    requiredRules(approvals).flatMap(({ from }) => from),
   );
   return `${length === 1 ? 'is' : 'are'} only ${plural(length, 'approver')}`;
 }
@@ -98,7 +101,7 @@ function isReachable(
   absent: Person | undefined,
 ): boolean {
   const open = providerGroups(settings.login);
-  const rules = approvals.filter(({ from }) => !from.some((name) => open.includes(name)));
+  const rules = requiredRules(approvals).filter(({ from }) => !from.some((name) => open.includes(name)));
   const possible = rules.flatMap(({ role, from }) =>
     among(settings, from).flatMap((one) => (one === absent ? [] : [{ person: one.name, role }])),
   );
@@ -188,7 +191,7 @@ export function warnOfSettings(
     note(
       `${name} has enforceRecord, so changes without approvals may only warn; remove that key to deny them`,
     );
-  for (const { role, count } of environment.approvals ?? [])
+  for (const { role, count } of requiredRules(environment.approvals))
     if (role !== ROLE)
       note(`${name} still requires ${plural(count, 'approval')} in role ${JSON.stringify(role)} too`);
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The last lines of `protect`: who approves and who asks, what to set up elsewhere, and the command to run next.
+
 import { shellWord } from '../../base/escape/shell.ts';
 import { plural } from '../../base/text.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { peopleAmong } from '../../engine/config/deployers.ts';
 import { isAmong } from '../../engine/config/people.ts';
 import type { Environment } from '../../engine/config/project.ts';
@@ -21,7 +23,7 @@ function holders({ people = [], login }: Settings, from: readonly string[]): rea
 
 export function summaryLines(settings: Settings, environment: Environment): readonly string[] {
   const { name, namespaces = [], approvals = [], deployers = [] } = environment;
-  const need = approvals.reduce((sum, { count }) => sum + count, 0);
+  const need = requiredRules(approvals).reduce((sum, { count }) => sum + count, 0);
   const jobs = deployers.filter((one) => typeof one !== 'string');
   const askers = [
     ...holders(settings, peopleAmong(deployers)),

@@ -92,7 +92,7 @@ export function requestRollback(
   rollback: { readonly application: string; readonly set: string; readonly reason?: string | undefined },
 ): Promise<RollbackView> {
   const isRollback = (value: unknown): value is RollbackView =>
-    isContent(value) && isOptional(at(value, 'page'));
+    isContent(value) && isOptional(at(value, 'page')) && isListOf(at(value, 'statements') ?? [], isText);
   return call(
     server,
     { path: pathOf('rollbacks', { environment }), body: json(rollback), resultName: 'rollback' },
@@ -164,14 +164,21 @@ const isRole = (value: unknown): boolean =>
   hasTexts(value, 'role') &&
   Number.isInteger(at(value, 'count')) &&
   isListOf(at(value, 'approvedBy'), isText) &&
-  isListOf(at(value, 'missing'), isText);
+  isListOf(at(value, 'missing'), isText) &&
+  isListOf(at(value, 'lifts') ?? [], (one) => one === 'freezes' || one === 'promotion');
+
+const isObstacle = (value: unknown): boolean =>
+  hasTexts(value, 'rule', 'message') && isOptional(at(value, 'notBefore'));
 
 const isSummary = (value: unknown): value is ChangeSummary =>
   hasTexts(value, 'set', 'environment', 'application', 'requester', 'time', 'note') &&
   /^[0-9a-f]{64}$/.test(String(at(value, 'set'))) &&
-  ['revision', 'reason', 'ticket', 'page'].every((name) => isOptional(at(value, name))) &&
+  ['revision', 'reason', 'ticket', 'page', 'notBefore', 'trouble'].every((name) =>
+    isOptional(at(value, name)),
+  ) &&
   CHANGE_STATES.some((state) => state === at(value, 'state')) &&
   typeof at(value, 'isForCaller') === 'boolean' &&
+  isListOf(at(value, 'waitsFor') ?? [], isObstacle) &&
   isListOf(at(value, 'approvals'), isRole);
 
 const isView = (value: unknown): value is ChangeView =>

@@ -35,6 +35,7 @@ export async function assembleChange(context: ChangeContext, set: string): Promi
     note,
     remedy,
     successor,
+    hold,
     steps = [],
   } = await decideStage(context, { latest, release: known, approvals: now });
   const release = BEFORE_RELEASE.includes(stage) ? undefined : known;
@@ -70,6 +71,8 @@ export async function assembleChange(context: ChangeContext, set: string): Promi
     stage,
     note,
     ...(next !== undefined && { remedy: next }),
+    ...(hold && { waitsFor: hold.rules }),
+    ...(hold?.notBefore !== undefined && { notBefore: hold.notBefore }),
     ...(successor !== undefined && { successor }),
     way: [checked, ...approvalSteps(approvals), ...(release ? [releaseStep(release)] : []), ...steps],
     approvals,

@@ -42,8 +42,13 @@ export async function* checksIn(
 export async function pendingIn(view: EnvironmentView): Promise<readonly Change[]> {
   const changes: Change[] = [];
   const filter = { verdict: 'pending', isLatestCheck: true, from: view.now - WAIT_MS } as const;
-  for await (const { set, time = '' } of checksIn(view, filter)) {
-    const change = hasNewerBundle(view, set, Date.parse(time)) ? undefined : await view.change(set);
+  const sets = new Set<string>();
+  for await (const { set, time = '' } of checksIn(view, filter))
+    if (!hasNewerBundle(view, set, Date.parse(time))) sets.add(set);
+  // A request may wait for longer, because of a freeze.
+  for (const { set, state } of view.requests.values()) if (state === 'waiting') sets.add(set);
+  for (const set of sets) {
+    const change = await view.change(set);
     if (change !== undefined && ['waiting', 'approved'].includes(change.stage)) changes.push(change);
   }
   return changes;

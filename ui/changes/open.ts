@@ -30,10 +30,16 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
   const views = openViews(site);
 
   /** The environments of a scope in which something may wait. Checks of other Projects can name environments that this one lacks. */
-  function environmentsWithPending(scope: Scope): readonly string[] {
+  async function environmentsWithPending(scope: Scope): Promise<ReadonlySet<string>> {
     const from = site.host.now().getTime() - WAIT_MS;
     const counted = site.records.count({ scope, phase: 'check', from }, ['environment']);
-    return counted.flatMap(({ keys, pending }) => (pending > 0 && keys.environment) || []);
+    const requests = (await site.server?.requests()) ?? [];
+    return new Set([
+      ...counted.flatMap(({ keys, pending }) => (pending > 0 && keys.environment) || []),
+      ...requests.flatMap(({ state, environment }) =>
+        state === 'waiting' && sees(scope, environment) ? environment : [],
+      ),
+    ]);
   }
 
   return {
@@ -59,7 +65,7 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
     },
     async waiting(scope) {
       const changes: Change[] = [];
-      for (const name of environmentsWithPending(scope))
+      for (const name of await environmentsWithPending(scope))
         changes.push(...(await (await views.of(name)).cachedList('pending', pendingIn)));
       return changes
         .filter(({ stage }) => stage === 'waiting')

@@ -3,10 +3,15 @@
 // without it, the latest check decides. A "release" is a check that allowed the set and that a trusted key signed.
 
 import { isApprovalRule } from '../../engine/approvals/approval.ts';
-import { setRevocationRefusal as revokedBy, revokedSets } from '../../engine/approvals/index.ts';
+import {
+  requiredRules,
+  setRevocationRefusal as revokedBy,
+  revokedSets,
+} from '../../engine/approvals/index.ts';
 import { CHECK_AGAIN } from '../../engine/delivery/bundle/record.ts';
 import { isInForce } from '../../engine/delivery/timeline/timeline.ts';
 import { capitalised, plural } from '../../reports/html/report/words.ts';
+import { holdOf } from '../people/index.ts';
 import type { ApprovalState, Stage } from '../site/index.ts';
 import { stageFromAdmissions } from './admitted.ts';
 import type { CheckRecord } from './checks.ts';
@@ -165,7 +170,7 @@ async function releasedStage(context: ChangeContext, release: CheckRecord): Prom
   };
 }
 
-/** The stage of a change whose latest check lacked only approvals. */
+/** The stage of a change whose latest check lacked only approvals, time or a lift. */
 async function pendingStage(
   context: ChangeContext,
   latest: CheckRecord,
@@ -176,33 +181,41 @@ async function pendingStage(
     return { stage: 'rejected', note: `It was rejected by ${people}.` };
   }
   // Only a newer request supersedes a requested change, and a check does not.
-  const isRequested = context.requests.has(latest.set);
+  const request = context.requests.get(latest.set);
+  const isRequested = request !== undefined;
   const newer = isRequested ? undefined : await replacementOf(context, latest);
   if (newer !== undefined)
     return replacedStage(newer, 'A newer change was checked before this one was released.');
-  if (context.now - latest.time > WAIT_MS)
+  const hold = holdOf(context.site, latest.decision, approvals, request);
+  const ends = latest.decision.findings.flatMap(({ notBefore }) => (notBefore ? Date.parse(notBefore) : []));
+  if (request?.state !== 'waiting' && context.now - Math.max(latest.time, ...ends) > WAIT_MS)
     return {
       stage: 'expired',
       note: `Nobody has checked it for ${WAIT_DAYS} days, so it no longer waits.`,
       remedy: 'check it again if it is still wanted',
     };
-  if (approvals.state !== 'waiting' && isRequested)
-    return { stage: 'approved', note: 'It has its approvals, and the server releases it by itself.' };
-  if (approvals.state !== 'waiting')
-    return {
-      stage: 'approved',
-      note: 'It has its approvals, and needs a new check.',
-      remedy: 'run the job with countersign check again',
-    };
-  const open = approvals.roles.filter(({ given, count }) => given.length < count);
+  const trouble = request?.trouble && ` Its check has failed, and is tried again: ${request.trouble}.`;
+  if (approvals.state !== 'waiting' && hold === undefined)
+    return isRequested
+      ? {
+          stage: 'approved',
+          note: `It has its approvals, and the server releases it by itself.${trouble ?? ''}`,
+        }
+      : {
+          stage: 'approved',
+          note: 'It has its approvals, and needs a new check.',
+          remedy: 'run the job with countersign check again',
+        };
+  const open = requiredRules(approvals.roles).filter(({ given, count }) => given.length < count);
   const needs = open.map(
     ({ role, given, count }) => `${plural(count - given.length, 'approval')} as ${role}`,
   );
-  const doubt = approvals.trouble === undefined ? '' : ` The count may be wrong: ${approvals.trouble}.`;
-  return {
-    stage: 'waiting',
-    note: `It needs ${needs.length === 0 ? 'approvals' : listedNames(needs)}.${doubt}`,
-  };
+  const sentences = [
+    approvals.state === 'waiting' && `It needs ${needs.length === 0 ? 'approvals' : listedNames(needs)}.`,
+    hold && `It ${hold.text}.`,
+    approvals.trouble && `The count may be wrong: ${approvals.trouble}.`,
+  ];
+  return { stage: 'waiting', note: `${sentences.filter(Boolean).join(' ')}${trouble ?? ''}`, hold };
 }
 
 function deniedStage(latest: CheckRecord): StageResult {

@@ -2,6 +2,8 @@
 // The steps in the web UI's history of a change, such as `approved 1 of 2`, up to its "release": the check that allows it.
 
 import { sum } from '../../base/numbers.ts';
+import { requiredRules } from '../../engine/approvals/index.ts';
+import { liftsText } from '../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { recordedApprovals } from '../people/index.ts';
 import type { ApprovalState, ChangeStep } from '../site/index.ts';
@@ -24,9 +26,10 @@ export function approvalsAtRelease(decision: DecisionPredicate, now: ApprovalSta
 }
 
 export function approvalSteps({ roles, rejections }: ApprovalState): readonly ChangeStep[] {
-  const needed = sum(roles.map(({ count }) => count));
-  const got = sum(roles.map(({ given, count }) => Math.min(given.length, count)));
-  const given = roles.flatMap((role) => role.given);
+  const required = requiredRules(roles);
+  const needed = sum(required.map(({ count }) => count));
+  const got = sum(required.map(({ given, count }) => Math.min(given.length, count)));
+  const given = required.flatMap((role) => role.given);
   const time = given.flatMap((one) => one.time ?? []).sort((a, b) => Date.parse(b) - Date.parse(a))[0];
   const by = [...new Set(given.map(({ person }) => person))].join(', ');
   const approved: ChangeStep = {
@@ -37,6 +40,11 @@ export function approvalSteps({ roles, rejections }: ApprovalState): readonly Ch
   };
   return [
     ...(got === 0 ? [] : [approved]),
+    ...roles.flatMap(({ lifts, count, given: signed }): readonly ChangeStep[] => {
+      if (lifts === undefined || signed.length < count) return [];
+      const [people, time] = [signed.map(({ person }) => person).join(', '), signed.at(-1)?.time];
+      return [{ step: 'approved', text: `lifted ${liftsText(lifts)}`, by: people, ...(time && { time }) }];
+    }),
     ...rejections.map(
       ({ person, time }): ChangeStep => ({ step: 'rejected', text: 'rejected', time, by: person }),
     ),

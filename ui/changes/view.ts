@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Caches the changes of each environment for the web UI. A view is rebuilt when the ledger, the Project, a request or a signed statement
 // changes, and at least every 30 seconds.
+import { sharedRuns } from '../../base/async.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
+import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
 import type { SignedDrift } from '../../reports/summary/summary.ts';
 import type { Change, RecordFilter, Site } from '../site/index.ts';
 import { openAdmissions } from './admitted.ts';
@@ -35,7 +37,7 @@ export interface EnvironmentViews {
 /** Approvals and releases expire, so no view is older than this. */
 const FRESH_MS = 30_000;
 const MOST_CHANGES = 2_000;
-const MOST_ENVIRONMENTS = 200;
+const MOST_ENVIRONMENTS = 10_000;
 
 /** Outlives the views of one environment: the reader of the webhook's events, the cache of finished changes, and the last view. */
 interface Slot {
@@ -57,6 +59,11 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
     bundles = memoize();
   });
   const published = () => bundles('all', () => readPublished(site));
+  // A page asks for many environments at once.
+  let requested = new Map<string, ChangeSummary[]>();
+  const readRequests = sharedRuns(async () => {
+    requested = Map.groupBy((await site.server?.requests()) ?? [], ({ environment }) => environment);
+  });
   const isUntroubled = (): boolean => site.records.progress().trouble === undefined;
 
   /** A cache key that changes with each record that can change a stage. */
@@ -82,7 +89,8 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
   /** Returns the last view while its cache key (`mark`) and the trusted keys are the same. Otherwise it builds the next one. */
   async function of(environment: string): Promise<EnvironmentView> {
     const [keys, now] = [await keysNow(), site.host.now().getTime()];
-    const requests = ((await site.server?.requests()) ?? []).filter((one) => one.environment === environment);
+    await readRequests();
+    const requests = requested.get(environment) ?? [];
     const requiresRecord =
       keys.project?.environments.some((one) => one.name === environment && isProtected(one)) === true;
     const slot = slots.get(environment) ?? {
@@ -90,7 +98,7 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
       settled: openSettled(),
     };
     slots.set(environment, slot);
-    const states = requests.map(({ set, state }) => `${set}:${state}`);
+    const states = requests.map(({ set, state, note }) => `${set}:${state}:${state === 'waiting' && note}`);
     const [mark, before] = [`${cacheKeyOf(environment, requiresRecord, now)} ${states}`, slot.last];
     if (before?.mark === mark && before.keys === keys) return before.view;
     const read = async (): Promise<EnvironmentView> => {

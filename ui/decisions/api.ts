@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `GET /v1/decisions/{id}`: says whether a decision allows its change now, and what to do next. A pipeline polls it while people approve.
+// `GET /v1/decisions/{id}`: says whether a decision allows its change now, and what to do next. A pipeline polls it while the change waits.
 // openapi.yaml describes the response.
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { isBlocking } from '../../reports/html/report/words.ts';
@@ -12,6 +12,9 @@ import { type DecisionStatus, decisionStatusOf, requestOf, type StatusCause } fr
 const NEXT = {
   'approval.missing': 'wait',
   'release.pending': 'wait',
+  'process.soak': 'wait',
+  'process.metric': 'wait',
+  'process.freeze': 'wait',
   'check.needed': 'check-again',
   'record.expired': 'check-again',
   'statement.revoked': 'check-again',
@@ -48,6 +51,7 @@ export async function decisionApi(site: Site, visit: Visit): Promise<Reply> {
     status: status.status,
     next,
     ...(next === 'wait' && { pollSeconds: POLL_SECONDS }),
+    ...(status.hold?.notBefore !== undefined && { notBefore: status.hold.notBefore }),
     reasons: reasons.slice(0, MOST_REASONS),
     ...omittedOf(status, reasons.length),
     ...(status.status === 'allow' && { allowedBy: referenceOf(status.by) }),
@@ -62,9 +66,10 @@ export async function decisionApi(site: Site, visit: Visit): Promise<Reply> {
         ...scopeOf(scope),
         time,
       },
-      approvals: status.approvals.roles.map(({ role, count, given, able }) => ({
+      approvals: status.approvals.roles.map(({ role, count, lifts, given, able }) => ({
         role,
         count,
+        ...(lifts && { lifts }),
         given: given.map(({ person }) => person),
         able: given.length < count ? able : [],
       })),
@@ -88,10 +93,12 @@ const referenceOf = ({ indexed, decision: { id, time, startBy } }: VerifiedDecis
 });
 
 /** One reason for each blocking finding, or else the status's own. An object id that begins with `///` names no Kubernetes object. */
-function reasonsOf(site: Site, { reason, by }: DecisionStatus): readonly object[] {
+function reasonsOf(site: Site, { reason, by, hold }: DecisionStatus): readonly object[] {
   if (reason === undefined) return [];
   const findings = reason.code === 'findings' ? by.decision.findings.filter(isBlocking) : [];
-  if (findings.length === 0) return [reason];
+  const others = (hold?.rules ?? []).filter((code) => code !== reason.code);
+  if (findings.length === 0)
+    return [reason, ...others.map((code) => ({ code, message: `it ${hold?.text}` }))];
   return findings.map(({ rule, severity, object, path }) => ({
     code: rule,
     message: ruleTitle(site, rule) ?? rule,

@@ -31,8 +31,8 @@ type VerificationOf = (record: IndexedRecord) => RowVerification | undefined;
  * The icon and the words of a verdict. The phase `audit` is a scan, which blocks nothing. An allow is shown only if its record verifies.
  */
 function verdictOf(record: IndexedRecord, verificationOf: VerificationOf): readonly [Mark, string] {
-  const { verdict, isPending, waived, phase } = record;
-  if (isPending) return ['waits', 'lacked approvals'];
+  const { verdict, isPending, failed, waived, phase } = record;
+  if (isPending) return ['waits', failed.every(isApprovalRule) ? 'lacked approvals' : 'had to wait'];
   if (verdict === 'deny') return phase === 'audit' ? ['warn', 'failures'] : ['deny', 'denied'];
   if (verdict !== 'allow') return ['error', 'error'];
   if (verificationOf(record)?.holds !== true) return ['error', 'not verified'];
@@ -68,7 +68,7 @@ function subjectCell(
 
 /** The rules that block, or else the waived ones, or else those that warn. A rule about approvals is listed only if it alone blocks. */
 function rulesPart({ failed, warned, waived, isPending }: IndexedRecord): Part {
-  const blocking = failed.filter((rule) => !isPending && (!isApprovalRule(rule) || failed.length === 1));
+  const blocking = failed.filter((rule) => !isApprovalRule(rule) || (!isPending && failed.length === 1));
   const [rules, note] =
     blocking.length > 0 ? [blocking, ''] : waived.length > 0 ? [waived, 'waived: '] : [warned, 'warned: '];
   if (rules.length === 0) return undefined;

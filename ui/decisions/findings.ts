@@ -45,10 +45,14 @@ const MOST_FINDINGS = 200;
  * Adds to each finding its message, from the same index of `explanation.findings`. Each pair of rule and result shows its `share` of
  * findings, and the rest are counted. `arranged` groups by object: `{}` says there are no source files, and `'f'` and `'w'` begin HTML ids.
  */
-export function findingsOf(view: RecordView): Findings {
+export function findingsOf(
+  view: RecordView,
+  isWanted: (one: RecordedFinding) => boolean = () => true,
+): Findings {
   const { decision, explanation } = view;
   const wanted = [...decision.findings.entries()].filter(
-    ([, one]) => !isSetNotice(one) && (!isApprovalRule(one.rule) || one.waiver !== undefined),
+    ([, one]) =>
+      isWanted(one) && !isSetNotice(one) && (!isApprovalRule(one.rule) || one.waiver !== undefined),
   );
   const groups = Map.groupBy(wanted, ([, { rule, result }]) => `${result} ${rule}`);
   const share = wanted.length <= MOST_FINDINGS ? wanted.length : Math.ceil(MOST_FINDINGS / groups.size);

@@ -4,6 +4,8 @@
 
 import { isApprovalRule } from '../../engine/approvals/index.ts';
 import { recordedAct } from '../../engine/delivery/on_call/index.ts';
+import { isProcessRule } from '../../engine/process/rules.ts';
+import { liftsText } from '../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import {
   capitalised,
@@ -84,8 +86,9 @@ export function verdictTextOf(view: DecisionView): VerdictText {
     return {
       kind: 'waits',
       title: `Waits: ${message}`,
-      lead: `No rule denies it. Nothing of this change may reach ${targetOf(decision)} until people have approved it.`,
+      lead: `No rule denies it. Nothing of this change may reach ${targetOf(decision)} until people have approved it.${status.hold ? ` It also ${status.hold.text}.` : ''}`,
     };
+  if (isProcessRule(code ?? '')) return { kind: 'waits', title: 'Waits', lead: why };
   if (code === 'check.needed')
     return {
       kind: 'waits',
@@ -164,6 +167,13 @@ function allowedWords(view: DecisionView): VerdictText {
       lead: html`${checked} The rules alone would deny it.${limit}`,
     };
   }
+  const lifts = decision.process?.lifted?.map(({ what }) => what) ?? [];
+  if (lifts.length > 0)
+    return {
+      kind: 'waived',
+      title: 'Allowed by an exception',
+      lead: html`${checked} People have lifted ${liftsText(lifts)} for these objects.${limit}`,
+    };
   const act = recordedAct(decision.findings);
   if (act !== undefined)
     return {

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The section of a decision's page that lists, in order, the steps from a blocked change to an allowed one.
 
-import { areEnough, isApprovalRule, isWaivable, namesAmong } from '../../engine/approvals/index.ts';
+import {
+  areEnough,
+  isApprovalRule,
+  isWaivable,
+  namesAmong,
+  requiredRules,
+} from '../../engine/approvals/index.ts';
+import { isProcessRule } from '../../engine/process/rules.ts';
 import {
   capitalised,
   commandPart,
@@ -57,7 +64,7 @@ function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Ht
     return [step('Publish a change bundle that the webhook accepts', capitalised(view.change.remedy))];
   if (code === 'check.needed') return [again];
   // The page of the change says who must approve.
-  if (code === 'approval.missing' || code === 'release.pending') return [];
+  if (code === 'approval.missing' || code === 'release.pending' || isProcessRule(code)) return [];
   if (code !== 'findings') return later === undefined ? [again] : [];
   if (later?.decision.verdict === 'allow' || status.by.indexed.entry !== view.indexed.entry) return [];
   const steps = fixSteps(
@@ -88,7 +95,7 @@ function stepsOf(view: DecisionView, { found, unlisted }: Findings): readonly Ht
 
 /** The step that names who must approve. A role requires `count` approvals and has `given`; the people in `able` can still approve. */
 function approveStep({ status }: DecisionView): Html {
-  const open = status.approvals.roles.filter(({ given, count }) => given.length < count);
+  const open = requiredRules(status.approvals.roles).filter(({ given, count }) => given.length < count);
   const asks = open.map(({ role, given, count, able }) => {
     const needed = count - given.length;
     if (!areEnough(able, needed)) return html`the role ${role}, in which too few people can approve`;

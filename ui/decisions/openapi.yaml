@@ -5,7 +5,7 @@ paths:
       operationId: getDecision
       summary: Says whether a decision lets its change through now
       description: >-
-        Poll this address while people approve, and follow `next`. The status is `allow` only if a verified record allows the same set
+        Poll this address while the change waits, and follow `next`. The status is `allow` only if a verified record allows the same set
         and nothing has revoked that record. A job may read the decisions that were made with its own id token.
       parameters:
         - name: id
@@ -60,11 +60,15 @@ components:
         id: {type: string}
         status:
           enum: [pending, allow, deny]
-          description: '`pending`: only approvals, or the check that counts them, are missing.'
+          description: '`pending`: only approvals, time, a lift, or the check that counts them are missing.'
         next:
           enum: [wait, check-again, apply, stop]
           description: The next step of a pipeline. `check-again` means to run `countersign check` with the same objects.
         pollSeconds: {type: integer, description: 'With `next: wait`, the time until the next request.'}
+        notBefore:
+          type: string
+          format: date-time
+          description: With `pending`, the end of the soak and the freezes. Absent if the change waits for no time, or for an unknown one.
         reasons:
           type: array
           description: Empty for an allow.
@@ -87,6 +91,10 @@ components:
             properties:
               role: {type: string}
               count: {type: integer, description: The number of approvals that the role must give.}
+              lifts:
+                type: array
+                items: {enum: [freezes, promotion]}
+                description: Set if the role is not required. It is listed only while it can lift these, or if it has lifted them.
               given: {type: array, items: {type: string}}
               able: {type: array, items: {type: string}, description: The people who can give a missing approval.}
         page: {type: string, description: The path of the decision's page in the web UI.}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of a decision's page about people: who can approve the change, and who signed for its waivers or break-glass.
-import { onlyForText } from '../../engine/approvals/index.ts';
+import { onlyForText, requiredRules } from '../../engine/approvals/index.ts';
+import { liftsText } from '../../engine/process/waiting.ts';
 import {
   type Html,
   html,
@@ -24,9 +25,13 @@ interface Approver {
 /** The people of each role, while the change still needs approvals. */
 export function approversSection({ state, roles }: ApprovalState, visitor: Visitor): Part {
   if (state !== 'waiting') return undefined;
-  const people = roles.flatMap(({ role, given, able, excluded }): readonly Approver[] => [
+  const people = roles.flatMap(({ role, lifts, given, able, excluded }): readonly Approver[] => [
     ...given.map(({ person }) => ({ person, role, state: mark('allow', 'Has approved') })),
-    ...able.map((person) => ({ person, role, state: mark('waits', 'Can approve') })),
+    ...able.map((person) => ({
+      person,
+      role,
+      state: mark('waits', lifts ? `Can lift ${liftsText(lifts)}` : 'Can approve'),
+    })),
     ...excluded.map(({ person, why }) => ({
       person,
       role,
@@ -42,7 +47,7 @@ export function approversSection({ state, roles }: ApprovalState, visitor: Visit
     ],
     people,
   );
-  const needs = listed(roles.map(({ role, count }) => `${count} as ${role}`));
+  const needs = listed(requiredRules(roles).map(({ role, count }) => `${count} as ${role}`));
   const nobody = html`<p class="note">Nobody can approve: the Project of this server names no person for these roles.</p>`;
   return section(
     'People who can approve',

@@ -2,7 +2,7 @@
 // Decides whether a recorded decision allows its change now, for the web UI and for pipelines that poll `/v1/decisions/{id}`. An allow
 // requires a verified record that has not been revoked, rejected, superseded or left to expire.
 
-import { APPROVAL_RULE, REJECTED_RULE } from '../../engine/approvals/index.ts';
+import { APPROVAL_RULE, REJECTED_RULE, requiredRules } from '../../engine/approvals/index.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
 import { restsOnRecord } from '../../engine/delivery/bundle/behind.ts';
 import {
@@ -13,10 +13,13 @@ import {
   setRejected,
 } from '../../engine/delivery/bundle/revoked.ts';
 import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
+import { freezesAt } from '../../engine/process/freeze.ts';
+import { FREEZE_RULE, METRIC_RULE, SOAK_RULE } from '../../engine/process/rules.ts';
+import { onlyWaits } from '../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { plural } from '../../reports/html/parts/index.ts';
-import { recordedApprovals } from '../people/index.ts';
-import { type ApprovalState, type Site, UiError } from '../site/index.ts';
+import { type Hold, holdOf, recordedApprovals } from '../people/index.ts';
+import { type ApprovalState, type Change, type Site, UiError } from '../site/index.ts';
 import { isCaughtUp, proverFor, readAndVerify, stillReading, type VerifiedDecision } from './lookup.ts';
 
 /** The reason for a status other than `allow`. */
@@ -31,6 +34,9 @@ export type StatusCause =
   | 'statement.unverified'
   | 'approval.rejected'
   | 'approval.missing'
+  | 'process.soak'
+  | 'process.metric'
+  | 'process.freeze'
   | 'check.needed'
   | 'release.pending'
   | 'findings';
@@ -42,36 +48,31 @@ export interface DecisionStatus {
   /** The record that the status rests on. For a decision that waited for approvals, this may be a later check of the same set. */
   readonly by: VerifiedDecision;
   readonly approvals: ApprovalState;
+  /** The soaks, metrics and freezes that a pending decision waits for. */
+  readonly hold?: Hold;
 }
 
 /** The most later checks that are looked at. */
 const MOST_LATER = 20;
 
-/** Whether only missing approvals cause a denial. */
-function lacksOnlyApprovals({ verdict, findings, omittedFindings = [] }: DecisionPredicate): boolean {
-  const blocking = [...findings, ...omittedFindings].filter(
-    ({ result }) => result === 'fail' || result === 'error',
-  );
-  return verdict === 'deny' && blocking.length > 0 && blocking.every(({ rule }) => rule === APPROVAL_RULE);
-}
-
 /**
  * Picks the record that decides (`by`): this one, or a later check if this one lacked only approvals. Then it looks for a reason against
- * that record. None gives `allow`; missing approvals or a needed new check give `pending`; any other gives `deny`.
+ * that record. None gives `allow`; missing approvals, time or a needed new check give `pending`; any other gives `deny`.
  * @throws {UiError} UI_UNAVAILABLE if the index is incomplete, because a revocation could be among the unread records
  */
 export async function decisionStatusOf(site: Site, own: VerifiedDecision): Promise<DecisionStatus> {
   const { decision, proof } = own;
   // Later records and statements can change the status only of a check that verifies.
   const isOpen = proof.fault === undefined && decision.phase === 'check';
-  const waits = isOpen && lacksOnlyApprovals(decision);
+  const waits = isOpen && onlyWaits(decision);
   if (isOpen && (waits || decision.verdict === 'allow') && !(await isCurrent(site))) throw stillReading();
   const by = (waits ? await laterCheck(site, own) : undefined) ?? own;
   // Only a verified, denied check can still gain approvals, so those are counted now. Any other record shows the approvals it counted.
   const isRecorded =
     by.proof.fault !== undefined || by.decision.phase !== 'check' || by.decision.verdict !== 'deny';
   const approvals = isRecorded ? recordedApprovals(by.decision) : await site.people.approvalsOf(by.decision);
-  const reason = await reasonOf(site, by, approvals);
+  const hold = by.proof.fault === undefined ? await holdOn(site, by.decision, approvals) : undefined;
+  const reason = await reasonOf(site, by, approvals, hold);
   if (reason === undefined && isOpen && site.records.hasHoleAfter(by.indexed.entry))
     throw new UiError(
       'UI_UNAVAILABLE',
@@ -79,9 +80,58 @@ export async function decisionStatusOf(site: Site, own: VerifiedDecision): Promi
       'check the change again, or restore the ledger; countersign records verify lists the damage',
     );
   if (reason === undefined) return { status: 'allow', by, approvals };
-  const isPending = [APPROVAL_RULE, 'check.needed', 'release.pending'].includes(reason.code);
-  return { status: isPending ? 'pending' : 'deny', reason, by, approvals };
+  const isPending = [APPROVAL_RULE, ...PROCESS_CAUSES, 'check.needed', 'release.pending'].includes(
+    reason.code,
+  );
+  return {
+    status: isPending ? 'pending' : 'deny',
+    reason,
+    by,
+    approvals,
+    ...(isPending && hold && { hold }),
+  };
 }
+
+const PROCESS_CAUSES = [SOAK_RULE, METRIC_RULE, FREEZE_RULE] as const;
+
+/** Only a new check learns that a soak has begun. Nobody makes one for a pipeline, so it is told to after this time. */
+const UNKNOWN_SOAK_MS = 5 * 60_000;
+
+/** What holds back a check that only waits, or an allowed set that a freeze has overtaken. */
+async function holdOn(
+  site: Site,
+  decision: DecisionPredicate,
+  approvals: ApprovalState,
+): Promise<Hold | undefined> {
+  if (decision.verdict === 'allow')
+    return (await isFrozenOut(site, decision))
+      ? holdOf(site, decision, { ...approvals, roles: [] }, undefined)
+      : undefined;
+  if (!onlyWaits(decision)) return undefined;
+  const request = await requestOf(site, decision);
+  const hold = holdOf(site, decision, approvals, request);
+  const isUnknown = hold?.notBefore === undefined && hold?.rules.every((rule) => rule === SOAK_RULE);
+  const isOld = site.host.now().getTime() - Date.parse(decision.time) > UNKNOWN_SOAK_MS;
+  return request === undefined && isUnknown && isOld ? undefined : hold;
+}
+
+/** Whether a freeze that an allow has not lifted is in force, and its set has not started. */
+async function isFrozenOut(site: Site, { phase, scope, set, process }: DecisionPredicate): Promise<boolean> {
+  const environment = site.found()?.project.environments.find(({ name }) => name === scope.environment);
+  if (phase !== 'check' || environment === undefined) return false;
+  const isNew = freezesAt(environment.freezes, site.host.now()).some(
+    (one) => !process?.freezes?.some(({ reason, start }) => reason === one.reason && start === one.start),
+  );
+  return isNew && !hasStarted(await site.changes.find(environment.name, set.digest.sha256));
+}
+
+const hasStarted = (change: Change | undefined): boolean =>
+  ['applying', 'admitted', 'applied'].includes(change?.stage ?? '');
+
+const holdReason = ({ rules: [first], text }: Hold): DecisionStatus['reason'] => ({
+  code: PROCESS_CAUSES.find((code) => code === first) ?? SOAK_RULE,
+  message: `it ${text}`,
+});
 
 /** Whether the index has every record. A failing index may not know that the ledger has grown, so the ledger's size is read then. */
 async function isCurrent(site: Site): Promise<boolean> {
@@ -118,11 +168,12 @@ async function reasonOf(
   site: Site,
   proved: VerifiedDecision,
   approvals: ApprovalState,
+  hold: Hold | undefined,
 ): Promise<DecisionStatus['reason']> {
   const { decision, proof } = proved;
   const { verdict, phase, startBy } = decision;
   if (proof.fault !== undefined) return { code: 'record.unverified', message: proof.fault };
-  const waits = phase === 'check' && lacksOnlyApprovals(decision);
+  const waits = onlyWaits(decision);
   if (verdict !== 'allow' && !waits)
     return {
       code: 'findings',
@@ -133,11 +184,11 @@ async function reasonOf(
   if (phase === 'admission') return undefined;
   const revocation = await revocationOf(site, proved);
   if (revocation !== undefined) return revocation;
-  if (waits) return waitingFor(approvals, await requestOf(site, decision));
+  if (waits) return waitingFor(approvals, hold, await requestOf(site, decision));
   const isLate = startBy !== undefined && site.host.now().getTime() > Date.parse(startBy);
   return isLate
     ? { code: 'record.expired', message: `it had to be applied for the first time by ${startBy}` }
-    : refusalOf(site, proved);
+    : ((await refusalOf(site, proved)) ?? (hold && holdReason(hold)));
 }
 
 /** Why the webhook of a protected environment would refuse this allowed set now; undefined if it would admit it. */
@@ -149,15 +200,14 @@ async function refusalOf(
     .found()
     ?.project.environments.find(({ name }) => name === decision.scope.environment);
   if (environment === undefined || !isProtected(environment)) return undefined;
-  const { stage } = (await site.changes.find(environment.name, decision.set.digest.sha256)) ?? {};
-  if (stage === 'superseded')
+  const change = await site.changes.find(environment.name, decision.set.digest.sha256);
+  if (change?.stage === 'superseded')
     return { code: 'record.superseded', message: 'a newer change has started in the cluster' };
   const bundles = ((await site.server?.sets()) ?? []).filter(({ record }) => record === indexed.digest);
   // Anybody who can publish can add a damaged copy of a change bundle.
   const bundle = bundles.find(({ refusal }) => refusal === undefined) ?? bundles[0];
-  const hasStarted = stage === 'applying' || stage === 'admitted' || stage === 'applied';
   // `refusal`: the bundle is invalid. `revoked`: somebody took it back. `startRefusal`: its set may not be applied for the first time.
-  const why = bundle?.refusal ?? bundle?.revoked ?? (hasStarted ? undefined : bundle?.startRefusal);
+  const why = bundle?.refusal ?? bundle?.revoked ?? (hasStarted(change) ? undefined : bundle?.startRefusal);
   return why && { code: 'record.refused', message: `the webhook refuses its change bundle: ${why.message}` };
 }
 
@@ -222,18 +272,20 @@ export const requestOf = async (
 
 function waitingFor(
   { state, roles }: ApprovalState,
+  hold: Hold | undefined,
   request: ChangeSummary | undefined,
 ): DecisionStatus['reason'] {
   if (request?.state === 'superseded' || request?.state === 'revoked' || request?.state === 'expired')
     return { code: `record.${request.state}`, message: request.note };
+  if (state !== 'waiting' && hold !== undefined) return holdReason(hold);
   if (state !== 'waiting' && request !== undefined)
     return {
       code: 'release.pending',
-      message: 'it has its approvals now, and the server releases it by itself',
+      message: `it has its approvals now, and the server releases it by itself${request.trouble ? `; its check has failed, and is tried again: ${request.trouble}` : ''}`,
     };
   if (state !== 'waiting')
     return { code: 'check.needed', message: 'it has its approvals now, and a new check must count them' };
-  const needs = roles
+  const needs = requiredRules(roles)
     .filter(({ given, count }) => given.length < count)
     .map(({ role, given, count }) => `${plural(count - given.length, 'approval')} as ${role}`);
   return { code: APPROVAL_RULE, message: `it needs ${needs.join(' and ') || 'approvals'}` };

@@ -17,16 +17,17 @@ import { changesTable } from './table.ts';
 /** Names each field, so that a new field of `Change` does not become part of the API by accident. */
 function deploymentOf(change: Change): object {
   const { environment, set, name, application, project, group, team, requester, decision, since } = change;
-  const { stage, note, remedy, successor, way, approvals, objects, images } = change;
-  const roles = approvals.roles.map(({ role, count, given, able }) => ({
+  const { stage, note, remedy, successor, waitsFor, notBefore, way, approvals, objects, images } = change;
+  const roles = approvals.roles.map(({ role, count, lifts, given, able }) => ({
     role,
     count,
+    lifts,
     given: given.map(({ person, how, time }) => ({ person, how, time })),
     able,
   }));
   return {
     ...{ environment, set, name, application, project, group, team, requester, decision, since },
-    ...{ stage, note, remedy, successor },
+    ...{ stage, note, remedy, successor, waitsFor, notBefore },
     way: way.map(({ step, text, time, by }) => ({ step, text, time, by })),
     approvals: { state: approvals.state, roles },
     ...{ objects, images, page: ADDRESSES.change(environment, set) },

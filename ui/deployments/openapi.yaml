@@ -52,6 +52,8 @@ components:
         stage: {$ref: '#/components/schemas/DeploymentStage'}
         note: {type: string, description: The stage in words.}
         remedy: {type: string, description: The next thing to do.}
+        waitsFor: {type: array, items: {type: string}, description: 'The rules of the soaks, metrics and freezes that hold it back.'}
+        notBefore: {type: string, format: date-time, description: From when it can pass without a lift.}
         successor: {type: string, description: The digest of the set that has replaced it.}
         way:
           type: array
@@ -80,6 +82,7 @@ components:
                 properties:
                   role: {type: string}
                   count: {type: integer}
+                  lifts: {type: array, items: {enum: [freezes, promotion]}, description: Set if the role is needed only to lift these.}
                   given:
                     type: array
                     items:

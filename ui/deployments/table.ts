@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The table of changes on the deployment pages, as HTML and as CSV.
 
-import { areEnough } from '../../engine/approvals/index.ts';
+import { areEnough, requiredRules } from '../../engine/approvals/index.ts';
 import {
   type Column,
   html,
@@ -11,7 +11,7 @@ import {
   timePart,
 } from '../../reports/html/parts/index.ts';
 import { requesterText, stageMark, wayPart } from '../changes/index.ts';
-import { anyOf, waitsFor } from '../people/index.ts';
+import { anyOf, offerText } from '../people/index.ts';
 import { ADDRESSES, type Change, type Visitor } from '../site/index.ts';
 
 export const changeLink = ({ environment, set, name }: Pick<Change, 'environment' | 'set' | 'name'>): Part =>
@@ -20,17 +20,24 @@ export const changeLink = ({ environment, set, name }: Pick<Change, 'environment
 /** The people who can give an approval that is missing. */
 const ableFor = ({ stage, approvals }: Change): readonly string[] =>
   stage === 'waiting'
-    ? [...new Set(approvals.roles.flatMap(({ given, count, able }) => (given.length < count ? able : [])))]
+    ? [
+        ...new Set(
+          requiredRules(approvals.roles).flatMap(({ given, count, able }) =>
+            given.length < count ? able : [],
+          ),
+        ),
+      ]
     : [];
 
 /** A sentence that names the people who can approve a waiting change. */
 export function ablePart(change: Change, visitor: Visitor): Part {
   if (change.stage !== 'waiting') return undefined;
-  if (waitsFor(change, visitor))
-    return html` <a href="${ADDRESSES.change(change.environment, change.set)}">You can approve it.</a>`;
+  const offer = offerText(change, visitor);
+  if (offer) return html` <a href="${ADDRESSES.change(change.environment, change.set)}">${offer}</a>`;
+  if (change.approvals.state !== 'waiting') return undefined;
   const able = ableFor(change);
   if (able.length === 0) return ' Nobody in the Project can approve it.';
-  const isShort = change.approvals.roles.some(
+  const isShort = requiredRules(change.approvals.roles).some(
     ({ able, given, count }) => !areEnough(able, count - given.length),
   );
   return html` Ask ${anyOf(able, 5)}.${isShort ? ' Too few people can approve it, so an administrator must add more.' : undefined}`;

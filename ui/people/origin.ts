@@ -15,8 +15,8 @@ export function openOrigins(state: string): (decision: DecisionPredicate) => Cha
   const cache = new Map<string, readonly string[]>();
   const storedAuthors = (decision: DecisionPredicate): readonly string[] => {
     const { inputs, set, findings } = decision;
-    if (inputs === undefined || isLarge(set) || !findings.some(({ rule }) => rule === APPROVAL_RULE))
-      return [];
+    const isOpen = findings.some(({ rule }) => rule === APPROVAL_RULE) || decision.approvalRule?.lifting;
+    if (inputs === undefined || isLarge(set) || !isOpen) return [];
     const before = cache.get(inputs.digest.sha256);
     if (before !== undefined) return before;
     const stored = storedInputsOrReason(state, decision);

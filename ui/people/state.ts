@@ -12,10 +12,16 @@ import {
   type ImportOrigin,
   REJECTED_RULE,
   rejectionsOfRecord,
+  requiredRules,
   signatoriesOf,
 } from '../../engine/approvals/index.ts';
+import { environmentAnywhere } from '../../engine/config/environments.ts';
 import { providerGroups } from '../../engine/config/people.ts';
+import type { Liftable } from '../../engine/config/process.ts';
 import type { Project } from '../../engine/config/project.ts';
+import { freezesAt } from '../../engine/process/freeze.ts';
+import { liftedAs } from '../../engine/process/rules.ts';
+import { canLiftInRole } from '../../engine/process/waiting.ts';
 import { policiesDigestOf } from '../../engine/record/binding.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { trustOf } from '../../project/people/standing.ts';
@@ -37,11 +43,12 @@ const isMet = ({ given, count }: RoleState): boolean => given.length >= count;
  * The approvals that a record itself counted. Use this for a change that was released, because its approvals expire later. The lists
  * `able`, `excluded` and `rejections` stay empty, because they describe the present, which a record does not know.
  */
-export function recordedApprovals({ approvalRule, findings }: DecisionPredicate): ApprovalState {
+export function recordedApprovals({ approvalRule, findings, process }: DecisionPredicate): ApprovalState {
   if (approvalRule === undefined) return { state: 'unneeded', roles: [], rejections: [] };
   const roles = approvalRule.required.map(({ role, count }) => ({
     role,
     count,
+    ...liftsOf(role, process?.lifted),
     given: approvalRule.got
       .filter((one) => one.role === role)
       .map(({ person, how = 'key' }) => ({ person, how })),
@@ -50,10 +57,25 @@ export function recordedApprovals({ approvalRule, findings }: DecisionPredicate)
   }));
   const isRejected = findings.some(({ rule }) => rule === REJECTED_RULE);
   return {
-    state: isRejected ? 'rejected' : roles.every(isMet) ? 'approved' : 'waiting',
+    state: isRejected
+      ? 'rejected'
+      : roles.length === 0
+        ? 'unneeded'
+        : roles.every(isMet)
+          ? 'approved'
+          : 'waiting',
     roles,
     rejections: [],
   };
+}
+
+/** The field `lifts` of a role, if it has made one of these lifts. */
+function liftsOf(
+  role: string,
+  made: readonly { readonly what: Liftable; readonly role?: string }[] = [],
+): Pick<RoleState, 'lifts'> {
+  const lifts = made.flatMap((one) => (one.role === role ? one.what : []));
+  return lifts.length === 0 ? {} : { lifts };
 }
 
 interface CountingContext {
@@ -83,15 +105,29 @@ export function approvalState(
   bySet.set(duty, sets);
   const [environment, setDigest] = [decision.scope.environment ?? '', decision.set.digest.sha256];
   const given = sets.get(setDigest) ?? [];
-  const { got } = countApprovals(
-    { ...duty, given },
-    { environment, setDigest, time: now, origin, policiesDigest: policiesDigestOf(decision) },
+  const hindrances = {
+    promotion: decision.findings.some(({ rule }) => liftedAs(rule) === 'promotion'),
+    freezes: freezesAt(environmentAnywhere(project, environment)?.freezes, now),
+  };
+  const {
+    got,
+    lifts,
+    lifting = [],
+  } = countApprovals(
+    { ...duty, given: given.filter(canLiftInRole(duty.rules, hindrances.freezes)) },
+    { environment, setDigest, time: now, origin, hindrances, policiesDigest: policiesDigestOf(decision) },
   );
+  // A role with `lifts` is shown only while it lifts something, or could.
+  const possible = lifting.flatMap(({ role, lifts: open }) => open.map((what) => ({ role, what })));
+  const rules = duty.rules.flatMap(({ lifts: stated, ...rule }) => {
+    const own = liftsOf(rule.role, [...(lifts ?? []), ...possible]);
+    return stated === undefined || own.lifts ? { ...rule, ...own } : [];
+  });
   const authors = [...origin.authors, ...given.flatMap(({ imported }) => imported?.authorNames ?? [])];
   const counted = given.filter(({ id, person }) =>
     got.some((one) => one.digest === id && one.person === person),
   );
-  const roles = duty.rules.map(({ role, count, from }): RoleState => {
+  const roles = rules.map(({ role, count, from, lifts: liftable }): RoleState => {
     const own = counted.filter((one) => one.role === role);
     // The people of the role who have not approved in it. `by` has their valid keys and logins. An empty `why` means that they can.
     const named = signatoriesOf(project, trust, { from, uses: ['approval'], environment, now });
@@ -116,6 +152,7 @@ export function approvalState(
     return {
       role,
       count,
+      ...(liftable && { lifts: liftable }),
       given: own.map(givenOf).sort((a, b) => Date.parse(a.time) - Date.parse(b.time)),
       able: others
         .filter(({ person, why }) => why === '' && named.some(({ name }) => name === person))
@@ -129,8 +166,9 @@ export function approvalState(
     reason,
   }));
   const [trouble] = unverified;
-  const isApproved = trouble === undefined && roles.every(isMet);
-  const state = rejections.length > 0 ? 'rejected' : isApproved ? 'approved' : 'waiting';
+  const isApproved = trouble === undefined && requiredRules(roles).every(isMet);
+  const met = roles.length === 0 ? 'unneeded' : 'approved';
+  const state = rejections.length > 0 ? 'rejected' : isApproved ? met : 'waiting';
   return { state, roles, rejections, ...(trouble === undefined ? {} : { trouble }) };
 }
 

@@ -4,8 +4,8 @@
 import type { LedgerRow } from '../../attest/ledger/reading/rows.ts';
 import { at, listAt, textAt } from '../../base/json/fields.ts';
 import { tryParseJsonBytes } from '../../base/json/parse.ts';
-import { APPROVAL_RULE } from '../../engine/approvals/approval.ts';
 import { teamOf as teamOfEnvironment } from '../../engine/config/environments.ts';
+import { onlyWaits } from '../../engine/process/waiting.ts';
 import { DELIVERY_TYPES, environmentsIn, isAboutDelivery, setsIn } from '../../engine/record/delivery.ts';
 import { isDecisionType } from '../../engine/record/predicate.ts';
 import { digestOfStatement } from '../../engine/record/revocation.ts';
@@ -119,7 +119,7 @@ function ofDecision(predicate: unknown, teamOf: FindTeam) {
     ...field('object', objects[0] ?? textAt(listAt(predicate, 'set', 'deletes')[0])),
     objects: typeof counted === 'number' ? counted : objects.length,
     ...rules,
-    isPending: verdict === 'deny' && rules.failed.length === 1 && rules.failed[0] === APPROVAL_RULE,
+    isPending: onlyWaits(predicate),
   };
 }
 

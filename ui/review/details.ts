@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The parts of the page of a change that are folded away: its people and history, and the digests and the proof of its check.
+import { isApprovalRule } from '../../engine/approvals/index.ts';
 import {
   capitalised,
   fold,
@@ -91,7 +92,8 @@ function historySection({ way, stage }: Change): Part {
 }
 
 function verdictPart({ verdict, isPending, failed }: IndexedRecord): Part {
-  if (isPending) return mark('waits', 'approvals were missing');
+  if (isPending)
+    return mark('waits', failed.every(isApprovalRule) ? 'approvals were missing' : 'had to wait');
   if (verdict === 'allow') return mark('allow', 'allowed');
   return verdict === 'deny'
     ? mark('deny', `denied by ${plural(failed.length, 'rule')}`)

@@ -13,7 +13,7 @@ import {
 import { type ChangeSubject, wordsPart } from '../approvals/index.ts';
 import { requesterText, stageText } from '../changes/index.ts';
 import { ablePart, changeLink } from '../deployments/index.ts';
-import { approvalLines, waitsFor } from '../people/index.ts';
+import { approvalLines, offerText } from '../people/index.ts';
 import { ADDRESSES, type Change, type Site, type Visitor, withQuery } from '../site/index.ts';
 import { linksPart } from './links.ts';
 
@@ -24,6 +24,7 @@ export async function headPart(site: Site, visitor: Visitor, subject: ChangeSubj
   const { reason } = decision.change ?? {};
   const links = linksPart(site, subject);
   const isRunning = ['applying', 'admitted', 'applied'].includes(stage);
+  const offer = stage === 'waiting' && offerText(change, visitor);
   return headline({
     above: [
       html`<a href="${ADDRESSES.deployments(environment)}">Deployments in ${environment}</a>`,
@@ -37,9 +38,7 @@ export async function headPart(site: Site, visitor: Visitor, subject: ChangeSubj
       (isRunning ? [] : approvals.rejections).map(
         ({ person, reason }) => html` ${person}: “${wordsPart(reason)}”`,
       ),
-      stage === 'waiting' && waitsFor(change, visitor)
-        ? html` <a href="#answer">You can approve it.</a>`
-        : ablePart(change, visitor),
+      offer ? html` <a href="#answer">${offer}</a>` : ablePart(change, visitor),
       next === undefined
         ? remedy && ` ${capitalised(remedy)}.`
         : html` It was replaced by ${changeLink(next)}.`,
@@ -64,8 +63,10 @@ const TITLES: Readonly<Partial<Record<Change['stage'], string>>> = {
   refused: 'is refused by the webhook',
 };
 
-const titleOf = ({ name, stage, environment }: Change): string =>
-  `${name} ${TITLES[stage] ?? `was ${stageText(stage)}`} in ${environment}`;
+const titleOf = ({ name, stage, environment, approvals }: Change): string =>
+  stage === 'waiting' && approvals.state !== 'waiting'
+    ? `${name} is held back in ${environment}`
+    : `${name} ${TITLES[stage] ?? `was ${stageText(stage)}`} in ${environment}`;
 
 const when = (time: string | undefined): Part => time && html`, ${timePart(time)}`;
 

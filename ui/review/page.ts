@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Assembles the page of a change in the order in which an approver needs it: who asks and why, the risks, the difference, and the forms.
 // It shows the latest check of the change, or with `?check=ID` an earlier one.
+import { isProcessRule } from '../../engine/process/rules.ts';
 import { isLarge } from '../../engine/record/listing.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
 import { capitalised, html, mark, type Part, plural, section } from '../../reports/html/parts/index.ts';
@@ -38,6 +39,7 @@ import {
 import { clusterSections } from './cluster.ts';
 import { detailsPart } from './details.ts';
 import { headPart } from './head.ts';
+import { processSections } from './process.ts';
 import { risksSections } from './risks.ts';
 
 const MOST_ANSWERS = 100;
@@ -67,6 +69,8 @@ export async function changePage(
     ));
   const check = known instanceof UiError ? undefined : known;
   const [view, findings] = [check ?? record, findingsOf(check ?? record)];
+  // The sections about the process show these findings, with the rest of the soak as it is now.
+  const shown = findingsOf(view, ({ rule, waiver }) => !isProcessRule(rule) || waiver !== undefined);
   const gathered = await site.people.gathered(change.environment);
   const own = newestFirst(
     answersIn(gathered, [], site.host.now()).filter((one) => one.subject === change.set),
@@ -87,7 +91,8 @@ export async function changePage(
       ),
     check && statusNotice(check, change, earlier !== undefined),
     check && isStuck && earlier === undefined ? nextStepsSection(check, findings) : undefined,
-    risksSections(view, findings),
+    processSections(site, change, decision),
+    risksSections(view, shown),
     section(capitalised(diffSummary(diff)), signedText(decision), diffPart(diff, address)),
     await clusterSections(site, change, detail),
     earlier === undefined ? answerSection(site, visitor, subject, answers) : undefined,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The risks of a change: its findings, what an approval does not guarantee, and images without a digest. Without any, one line says so.
+import { isProcessRule } from '../../engine/process/rules.ts';
 import { html, mark, type Part, plural, section } from '../../reports/html/parts/index.ts';
 import { type findingsOf, findingsSections, type RecordView } from '../decisions/index.ts';
 
@@ -21,5 +22,5 @@ export function risksSections(view: RecordView, findings: ReturnType<typeof find
   ];
   if (html`${risks}`.text !== '' || verdict === 'error') return risks;
   const pinned = images.length === 0 || omittedImages ? '' : ' Each image is pinned by its digest.';
-  return html`<p class="notice review-calm">${mark('allow', 'No findings:')} ${plural(evaluated.rules, 'rule')} checked ${plural(evaluated.objects, 'object')}.${pinned}</p>`;
+  return html`<p class="notice review-calm">${mark('allow', view.decision.findings.some(({ rule }) => isProcessRule(rule)) ? 'No other findings:' : 'No findings:')} ${plural(evaluated.rules, 'rule')} checked ${plural(evaluated.objects, 'object')}.${pinned}</p>`;
 }

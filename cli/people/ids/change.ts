@@ -9,8 +9,10 @@ import { type ApprovedOutline, outlineOf } from '../../../engine/approvals/outli
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
 import { isSetNotice } from '../../../engine/evaluate/decide/notices.ts';
 import { type Finding, objectId } from '../../../engine/index.ts';
+import { shortTime } from '../../../engine/process/findings.ts';
 import { objectsOf } from '../../../engine/record/listing.ts';
 import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
+import { type ProcessReport, processReport } from '../../../reports/explain/process.ts';
 import { noticeLines } from '../../output/text/notices.ts';
 import { readApplication, readChange, readContent } from '../../server/changes.ts';
 import { type VerifiedContent, verifiedContent } from '../../server/content.ts';
@@ -131,6 +133,17 @@ function findingLines(
   return lines.length === 0 ? ['no findings'] : lines;
 }
 
+/** How the version did in earlier environments, and the freezes. It ends with an empty line, unless it is empty. */
+function processText({ rows, notes }: ProcessReport): string {
+  const lines = rows.map(({ kind, subject, environment, state, text, from, until }) => {
+    const times = [from && `from ${shortTime(from)}`, until && `${from ? 'to' : 'at'} ${shortTime(until)}`];
+    const when = times.filter(Boolean).join(' ');
+    return `${state.padEnd(6)} ${kind} ${subject}${environment && ` in ${environment}`}: ${text}${when && ` (${when})`}`;
+  });
+  const all = [...lines, ...notes].map((line) => `  ${oneLine(line)}\n`);
+  return all.length === 0 ? '' : `promotion and freezes:\n${all.join('')}\n`;
+}
+
 /** The request, and its difference from what runs. `--all` shows every line. */
 export function changeText(fetched: FetchedChange, { change, context }: NamedChange): string {
   const { running, set } = fetched;
@@ -142,5 +155,11 @@ export function changeText(fetched: FetchedChange, { change, context }: NamedCha
         : `difference from change ${shortId(running.set)}, which runs:`;
   const showAll = context.args.has('all') ? undefined : `countersign approve ${shortId(set)} --all`;
   const difference = differenceText(fetched, typeof running === 'string' ? undefined : running, { showAll });
-  return `${requestText(fetched, change)}\n${compared}\n${difference}`;
+  const isOpen = change.state === 'waiting' || change.state === 'released';
+  const process = processReport(
+    fetched.predicate.process,
+    context.environment,
+    isOpen ? context.io.now() : undefined,
+  );
+  return `${requestText(fetched, change)}\n${processText(process)}${compared}\n${difference}`;
 }

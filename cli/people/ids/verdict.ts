@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // `approve ID` and `reject ID`: show a change of the server, ask, sign and send.
 import { oneLine } from '../../../base/escape/log.ts';
+import { requiredRules } from '../../../engine/approvals/lifts.ts';
 import { settingsDigestOf } from '../../../engine/config/binding.ts';
 import { isAmong, type Person } from '../../../engine/config/people.ts';
+import type { Liftable } from '../../../engine/config/process.ts';
+import { isOpenRole } from '../../../engine/delivery/request/roles.ts';
+import { shortTime } from '../../../engine/process/findings.ts';
+import { freezesAt } from '../../../engine/process/freeze.ts';
+import { freezeObstacle, liftsFor, liftsText } from '../../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
-import { approvalDraft, rejectionDraft } from '../../../project/people/drafts.ts';
+import { APPROVAL_DAYS, approvalDraft, rejectionDraft } from '../../../project/people/drafts.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
 import { type SigningContext, shortId } from '../context.ts';
 import { roleFor } from '../sets/shown.ts';
@@ -51,16 +57,30 @@ export async function approveChange(
   refuseOtherSettings(predicate, context);
   if (change.state === 'denied')
     io.err(`note: an approval does not lift findings, but a waiver does: countersign waive ${id}\n`);
-  const parts = {
-    set,
-    outline,
-    role: roleOf(signer.person, named),
-    policiesDigest: predicate.policiesDigest?.sha256,
-  };
-  const question = `approve change ${id} of ${predicate.requester?.id ?? 'an unknown requester'} for ${context.environment.name}`;
+  const role = roleOf(signer.person, named);
+  const lifts = liftsOf(role, named, predicate);
+  if (lifts?.length === 0) {
+    io.out(
+      `nothing was signed: the role ${JSON.stringify(role)} only makes exceptions, and change ${id} needs none\n${progressText(change)}`,
+    );
+    return 0;
+  }
+  const endMs = Date.parse(extras.expires ?? '') || io.now().getTime() + APPROVAL_DAYS * 86_400_000;
+  if (lifts !== undefined)
+    io.err(
+      `warning: this is an exception: as ${JSON.stringify(role)} you lift ${liftsText(lifts)} for change ${id}\n`,
+    );
+  else if (change.notBefore !== undefined && Date.parse(change.notBefore) > endMs)
+    io.err(
+      `note: your approval expires before the change can pass at ${oneLine(shortTime(change.notBefore))}; --expires makes it last longer\n`,
+    );
+  const parts = { set, outline, role, policiesDigest: predicate.policiesDigest?.sha256 };
+  const question = `${lifts ? `lift ${liftsText(lifts)} for` : 'approve'} change ${id} of ${predicate.requester?.id ?? 'an unknown requester'} for ${context.environment.name}`;
   const draft = () => approvalDraft({ ...parts, ...extras }, draftOptions(context));
   const stored = await signAndStore(draft, context, { signer, checkSigner, question });
-  io.out(`${storedLabel(stored)}: ${oneLine(stored.signed.person)} approves change ${id}\n`);
+  io.out(
+    `${storedLabel(stored)}: ${oneLine(stored.signed.person)} ${lifts ? `lifts ${liftsText(lifts)} for` : 'approves'} change ${id}\n`,
+  );
   reportChange(stored, io);
   return 0;
 }
@@ -109,6 +129,19 @@ function refuseOtherSettings(
   );
 }
 
+/**
+ * What an approval in this role would lift, by the record, the local Project and the server. Undefined for a required role.
+ */
+function liftsOf(
+  role: string,
+  { change, context }: NamedChange,
+  { findings }: DecisionPredicate,
+): readonly Liftable[] | undefined {
+  const rule = context.environment.approvals?.find((one) => one.role === role);
+  const frozen = freezesAt(context.environment.freezes, context.io.now()).map(freezeObstacle);
+  return rule?.lifts && liftsFor(rule, [...findings, ...frozen, ...(change.waitsFor ?? [])]);
+}
+
 /** The role of `--role`, or the only one that this person has, or the only one of theirs that still lacks approvals. */
 function roleOf(person: Person | undefined, { change, context }: NamedChange, isAnyEnough = false): string {
   const rules = context.environment.approvals ?? [];
@@ -119,10 +152,17 @@ function roleOf(person: Person | undefined, { change, context }: NamedChange, is
       `${person.name} has no role in ${JSON.stringify(context.environment.name)}`,
       `these may: ${[...new Set(rules.flatMap(({ from }) => from))].join(', ')}`,
     );
-  const open = own.filter(({ role }) =>
-    change.approvals.some((one) => one.role === role && one.approvedBy.length < one.count),
-  );
+  const open = own.filter(({ role }) => change.approvals.some((one) => one.role === role && isOpenRole(one)));
+  // A person who also has a required role makes an exception only by naming it.
+  const usual = requiredRules(own);
+  const lifting =
+    usual.length > 0 && !isAnyEnough ? open.find(({ lifts }) => lifts !== undefined) : undefined;
+  if (lifting !== undefined)
+    throw new UsageError(
+      `change ${shortId(change.set)} can be approved or be given an exception, and you count in one role only`,
+      `choose one: ${[...usual.map(({ role }) => `--role ${role} approves it`), `--role ${lifting.role} lifts ${liftsText(liftsFor(lifting, change.waitsFor ?? []))}`].join(', and ')}`,
+    );
   const [only] =
-    [own, open].find((some) => some.length === 1) ?? (isAnyEnough && person !== undefined ? own : []);
+    [own, usual, open].find((some) => some.length === 1) ?? (isAnyEnough && person !== undefined ? own : []);
   return only?.role ?? roleFor(context);
 }

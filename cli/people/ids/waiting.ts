@@ -3,8 +3,13 @@
 import { jsonText } from '../../../base/escape/json.ts';
 import { oneLine } from '../../../base/escape/log.ts';
 import { type AnySignedStatement, reviewsOf, revocationsOf } from '../../../engine/approvals/index.ts';
+import { requiredRules } from '../../../engine/approvals/lifts.ts';
 import { weakens } from '../../../engine/approvals/lock.ts';
 import { isAmong, type Person } from '../../../engine/config/people.ts';
+import type { Liftable } from '../../../engine/config/process.ts';
+import { isOpenRole } from '../../../engine/delivery/request/roles.ts';
+import { shortTime } from '../../../engine/process/findings.ts';
+import { liftsText } from '../../../engine/process/waiting.ts';
 import type { ExitCode } from '../../exit.ts';
 import { formatOf } from '../../flags/values.ts';
 import { type ProjectContext, shortId } from '../context.ts';
@@ -22,6 +27,10 @@ interface WaitingItem {
   readonly requester: string;
   readonly reason?: string | undefined;
   readonly time: string;
+  readonly notBefore?: string | undefined;
+  /** What the person could lift, and the role for it if nothing else waits for them. */
+  readonly lifts?: readonly Liftable[] | undefined;
+  readonly role?: string | undefined;
 }
 
 /** Exit code 5 if a server could not be read, because the list is then incomplete. */
@@ -31,7 +40,7 @@ export async function listWaiting(project: ProjectContext): Promise<ExitCode> {
   const person = all[0] && (await openStatementSigner(all[0].context)).person;
   const items = all
     .flatMap((content) =>
-      [...waitingChanges(content), ...waitingStatements(content, person)].map((item) => {
+      [...waitingChanges(content, person), ...waitingStatements(content, person)].map((item) => {
         const { name: environment } = content.context.environment;
         const id = shortId(item.digest);
         const isInSeveral =
@@ -40,7 +49,7 @@ export async function listWaiting(project: ProjectContext): Promise<ExitCode> {
           id,
           environment,
           ...item,
-          command: `countersign approve ${id}${isInSeveral ? ` --env ${environment}` : ''}`,
+          command: `countersign approve ${id}${isInSeveral ? ` --env ${environment}` : ''}${item.role ? ` --role ${item.role}` : ''}`,
         };
       }),
     )
@@ -58,15 +67,39 @@ export async function listWaiting(project: ProjectContext): Promise<ExitCode> {
   return isWhole ? 0 : 5;
 }
 
-const waitingChanges = ({ changes }: EnvironmentContent): readonly WaitingItem[] =>
+const waitingChanges = (
+  { changes, context }: EnvironmentContent,
+  person: Person | undefined,
+): readonly WaitingItem[] =>
   changes
     .filter(({ isForCaller }) => isForCaller)
-    .map(({ set, application, revision, requester, reason, time, approvals }) => {
-      const counts = approvals
+    .map(({ set, application, revision, requester, reason, time, approvals, notBefore }) => {
+      const counts = requiredRules(approvals)
         .map(({ approvedBy, count }) => `${approvedBy.length} of ${count}`)
         .join(' and ');
-      const summary = `${application}${revision === undefined ? '' : ` ${revision}`}, ${counts} approvals`;
-      return { kind: 'change', digest: set, summary, requester, reason, time };
+      const own = (context.environment.approvals ?? []).filter(
+        ({ from }) => !person || isAmong(person, from),
+      );
+      const open = approvals.filter((one) => isOpenRole(one) && own.some(({ role }) => role === one.role));
+      const lifting = open.find(({ lifts }) => lifts !== undefined);
+      const summary = [
+        `${application}${revision === undefined ? '' : ` ${revision}`}`,
+        counts && `${counts} approvals`,
+        notBefore && `can pass from ${shortTime(notBefore)}`,
+        lifting?.lifts && `you can lift ${liftsText(lifting.lifts)} as ${JSON.stringify(lifting.role)}`,
+      ];
+      const role = requiredRules(open).length === 0 ? lifting?.role : undefined;
+      return {
+        kind: 'change',
+        digest: set,
+        summary: summary.filter(Boolean).join(', '),
+        requester,
+        reason,
+        time,
+        notBefore,
+        lifts: lifting?.lifts,
+        role,
+      };
     });
 
 /** The statements that lack a second person, and that this person could approve. */

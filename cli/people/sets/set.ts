@@ -9,6 +9,7 @@ import { type ApprovedOutline, outlineOf } from '../../../engine/approvals/outli
 import { isSetNotice } from '../../../engine/evaluate/decide/notices.ts';
 import { objectId } from '../../../engine/index.ts';
 import type { JsonValue } from '../../../engine/manifest/index.ts';
+import { isProcessRule } from '../../../engine/process/rules.ts';
 import { objectsOf, readListing } from '../../../engine/record/listing.ts';
 import { DECISION_TYPES, type DecisionPredicate, readDecision } from '../../../engine/record/predicate.ts';
 import { refuseDuplicates } from '../../../engine/record/set.ts';
@@ -119,9 +120,9 @@ function verdictOf({
   readonly findings: readonly { readonly result: unknown; readonly rule: unknown }[];
 }): string {
   const failing = findings.filter(({ result }) => result === 'fail');
-  return verdict === 'deny' && failing.every(({ rule }) => isApprovalRule(String(rule)))
-    ? 'allow, once it is approved'
-    : verdict;
+  const others = failing.map(({ rule }) => String(rule)).filter((rule) => !isApprovalRule(rule));
+  if (verdict !== 'deny' || !others.every(isProcessRule)) return verdict;
+  return `allow, once it is approved${others.length === 0 ? '' : ' and its promotion and freezes are met or lifted'}`;
 }
 
 /** The set of a record, or the reason why the record does not hold. */

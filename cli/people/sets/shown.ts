@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { oneLine } from '../../../base/escape/log.ts';
 import { parseFile } from '../../../base/json/strict.ts';
+import { requiredRules } from '../../../engine/approvals/lifts.ts';
 import { isProtected } from '../../../engine/config/delivery.ts';
 import { readSource } from '../../../project/files/read.ts';
 import { type Args, type Flags, withTopic } from '../../args.ts';
@@ -124,7 +125,8 @@ export function roleFor({ args, environment }: SigningContext): string {
       `environment ${name} requires no approvals`,
       'set "approvals" for it in the Project',
     );
-  const role = args.text('role') ?? (roles.length === 1 ? roles[0] : undefined);
+  const required = requiredRules(environment.approvals).map(({ role }) => role);
+  const role = args.text('role') ?? [required, roles].find((some) => some.length === 1)?.[0];
   if (role !== undefined && roles.includes(role)) return role;
   throw new UsageError(
     role === undefined

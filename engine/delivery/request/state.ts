@@ -2,42 +2,30 @@
 // Computes the state of a requested change. The result only says when the server checks it again, and what people are told: the check
 // itself decides whether the change is allowed.
 import { plural } from '../../../base/text.ts';
-import { type ApprovalRequirement, countApprovals } from '../../approvals/approval.ts';
 import { rejectedText, rejectionRemedy } from '../../approvals/rejection.ts';
-import { membersOf } from '../../approvals/signatories.ts';
 import { digestOfAll } from '../../config/binding.ts';
-import { isAmong, type Person } from '../../config/people.ts';
-import type { Environment, Project } from '../../config/project.ts';
 import type { EnvironmentBinding } from '../../evaluate/binding.ts';
+import { shortTime } from '../../process/findings.ts';
+import { freezesAt } from '../../process/freeze.ts';
+import { FREEZE_RULE } from '../../process/rules.ts';
+import { awaitedOf, freezeObstacle, notBeforeOf, type Obstacle } from '../../process/waiting.ts';
 import type { ApprovedSet } from '../bundle/set.ts';
-import { endOfSet, isInForce, type Timeline } from '../timeline/timeline.ts';
-import type { RequestedChange } from './request.ts';
-import { type ChangeState, ID_DIGITS, type RoleProgress } from './view.ts';
+import { stoppingFreezes } from '../timeline/frozen.ts';
+import { endOfSet, isInForce } from '../timeline/timeline.ts';
+import { haveFreezesChanged, heldMsOf, newFreezes, soakNews } from './process.ts';
+import type { RequestedChange, RequestFacts } from './request.ts';
+import { countedNow, givenNow, isOpenRole, lackingOf, liftsKey, progressOf } from './roles.ts';
+import { type ChangeState, type ChangeSummary, ID_DIGITS } from './view.ts';
 
-/** What a server knows about one environment at one moment. */
-export interface RequestFacts {
-  readonly project: Project;
-  readonly environment: Environment;
-  readonly binding: EnvironmentBinding | undefined;
-  readonly duty: ApprovalRequirement | undefined;
-  readonly timeline: Timeline;
-  /** The change bundles, and the requested changes with the newest first. */
-  readonly sets: readonly ApprovedSet[];
-  readonly changes: readonly RequestedChange[];
-  /** Whether the requester of a change is still among the deployers, with the same key and under the same name. */
-  readonly mayAsk: (change: RequestedChange) => boolean;
-  readonly now: Date;
+export type { RequestFacts } from './request.ts';
+
+export interface ChangeStatus
+  extends Pick<ChangeSummary, 'state' | 'note' | 'approvals' | 'waitsFor' | 'notBefore'> {
+  /** Why a new check of a waiting change may give another result: people have signed, or a soak or a freeze has changed. */
+  readonly due?: 'people' | 'time';
 }
 
-export interface ChangeStatus {
-  readonly state: ChangeState;
-  readonly note: string;
-  readonly approvals: readonly RoleProgress[];
-  /** Whether it waits, and has approvals enough that its last check did not see. */
-  readonly isDue: boolean;
-}
-
-/** How long a change waits, and how long it is listed. */
+/** How long a change waits besides its freezes and running soaks, and how long it is listed after its last check. */
 export const WAITING_MS = 14 * 86_400_000;
 
 export const idOf = ({ set }: Pick<RequestedChange, 'set'>): string => set.slice(0, ID_DIGITS);
@@ -50,16 +38,15 @@ const ASK_AGAIN = 'to ask for these objects again, make a new commit or add --re
 const RENEW = 'run the same deploy again';
 
 export function statusOf(change: RequestedChange, facts: RequestFacts): ChangeStatus {
-  const counted = change.deniedBy === undefined ? change.counted : countedNow(change, facts);
-  const approvals = progressOf(change, counted, facts);
-  const lacking = approvals.reduce((sum, one) => sum + Math.max(0, one.count - one.approvedBy.length), 0);
-  const [state, note] =
-    change.deniedBy === undefined ? afterAllow(change, facts) : afterDenial(change, lacking, facts);
-  const isNew = counted.some(({ digest }) => !change.counted.some((one) => one.digest === digest));
-  return { state, note, approvals, isDue: state === 'waiting' && lacking === 0 && isNew };
+  const isAllowed = change.deniedBy === undefined;
+  const [state, note] = (isAllowed ? afterAllow(change, facts) : afterDenial(change, facts)) ?? [];
+  if (state === undefined || note === undefined) return whileWaiting(change, facts);
+  const counted = isAllowed ? change.counted : givenNow(change, facts);
+  return { state, note, approvals: progressOf(change, counted, [], facts) };
 }
 
-type StateAndNote = readonly [ChangeState, string];
+/** Undefined for a change that waits. */
+type StateAndNote = readonly [ChangeState, string] | undefined;
 
 function afterAllow(change: RequestedChange, facts: RequestFacts): StateAndNote {
   const { timeline, sets, changes, now } = facts;
@@ -79,10 +66,18 @@ function afterAllow(change: RequestedChange, facts: RequestFacts): StateAndNote 
   if (Date.parse(bundle?.startBy ?? '') <= now.getTime())
     return ['expired', `it was not applied in time; ${RENEW}`];
   if (bundle?.startRefusal !== undefined) return ['expired', `${bundle.startRefusal.message}; ${RENEW}`];
-  return ['released', 'it may be applied'];
+  const isFrozenOut =
+    bundle && newFreezes(change, facts).length > 0 && stoppingFreezes(bundle, facts).length > 0;
+  return isFrozenOut ? afterFreeze(change, facts) : ['released', 'it may be applied'];
 }
 
-function afterDenial(change: RequestedChange, lacking: number, facts: RequestFacts): StateAndNote {
+/** A freeze has begun after the release of a change, and keeps it from starting. */
+const afterFreeze = (change: RequestedChange, facts: RequestFacts): StateAndNote =>
+  change.checked === undefined
+    ? ['expired', `a freeze began before it was applied; ${RENEW}`]
+    : afterDenial(change, facts);
+
+function afterDenial(change: RequestedChange, facts: RequestFacts): StateAndNote {
   const { binding, changes, now } = facts;
   const rejected = rejection(change, facts);
   if (rejected !== undefined) return rejected;
@@ -95,92 +90,59 @@ function afterDenial(change: RequestedChange, lacking: number, facts: RequestFac
     return ['rejected', `an approver had rejected these objects; if the rejection is revoked, ${RENEW}`];
   if (change.binding !== bindingKey(binding))
     return ['expired', `the environment's settings or policies have changed; ${RENEW}`];
-  if (now.getTime() - Date.parse(change.time) > WAITING_MS)
+  if (now.getTime() - Date.parse(change.time) - heldMsOf(change, now) > WAITING_MS)
     return ['expired', `it has waited for two weeks; ${RENEW}`];
   if (!facts.mayAsk(change))
     return ['expired', `the key, the name or the role of its requester has changed; ${RENEW}`];
-  if (lacking > 0) return ['waiting', `it waits for ${plural(lacking, 'approval')}`];
-  if (change.needsSecrets)
-    return [
-      'expired',
-      `it is approved, but a rule reads the values of its Secrets, which the server does not store; ${RENEW}`,
-    ];
-  return ['waiting', 'it is approved, and the server checks it again'];
+  return undefined;
+}
+
+/** The status of a change that nothing has ended. */
+function whileWaiting(change: RequestedChange, facts: RequestFacts): ChangeStatus {
+  const { environment } = facts;
+  const counted = countedNow(change, facts);
+  const obstacles = obstaclesOf(change, facts);
+  const approvals = progressOf(change, givenNow(change, facts), obstacles, facts);
+  const lacking = lackingOf(approvals);
+  const isNew = counted.some(({ digest }) => !change.counted.some((one) => one.digest === digest));
+  const isLiftNew = liftsKey(counted, environment) !== liftsKey(change.counted, environment);
+  const [isFreezeNew, soaks] = [haveFreezesChanged(change, facts), soakNews(change, facts)];
+  const mayPass = obstacles.length === 0 || isLiftNew || isFreezeNew || soaks === 'finished';
+  if (change.needsSecrets && lacking === 0 && mayPass) {
+    const note = `it is approved, but a rule reads the values of its Secrets, which the server does not store; ${RENEW}`;
+    return { state: 'expired', note, approvals };
+  }
+  const due = isLiftNew || (lacking === 0 && isNew) ? 'people' : isFreezeNew || soaks ? 'time' : undefined;
+  const isUnfrozen = approvals.some((one) => one.lifts?.includes('freezes') && !isOpenRole(one));
+  const notBefore = notBeforeOf(obstacles, isUnfrozen ? [] : environment.freezes);
+  const awaited = [...(lacking > 0 ? [plural(lacking, 'approval')] : []), ...awaitedOf(obstacles)];
+  const note =
+    awaited.length === 0
+      ? 'it is approved, and the server checks it again'
+      : `it waits for ${awaited.join(' and ')}${notBefore === undefined ? '' : `, and can pass from ${shortTime(notBefore)}`}`;
+  return {
+    ...{ state: 'waiting', note, approvals },
+    ...(obstacles.length > 0 && { waitsFor: obstacles }),
+    ...(notBefore !== undefined && { notBefore }),
+    ...(due !== undefined && { due }),
+  };
+}
+
+/** The obstacles of the last check, with the freezes of now until the next check has seen them. */
+function obstaclesOf(change: RequestedChange, facts: RequestFacts): readonly Obstacle[] {
+  const isFrozen = freezesAt(facts.environment.freezes, facts.now).length > 0;
+  return [
+    ...(change.process?.obstacles ?? []).filter(({ rule }) => rule !== FREEZE_RULE || isFrozen),
+    ...newFreezes(change, facts).map(freezeObstacle),
+  ];
 }
 
 const isNewer = (one: RequestedChange, { application, order }: RequestedChange): boolean =>
   one.application === application && one.order > order;
 
-function rejection({ set, sent }: RequestedChange, { duty }: RequestFacts): StateAndNote | undefined {
+function rejection({ set, sent }: RequestedChange, { duty }: RequestFacts): StateAndNote {
   const one = duty?.rejections?.find(({ digest }) => digest === set || digest === sent);
   return one && ['rejected', `${rejectedText(one, 'it')}; ${rejectionRemedy(one)}`];
-}
-
-/** The approvals that count now. A check knows the objects too, and so may count fewer. */
-export function countedNow(
-  { set, asked, uncounted = [] }: RequestedChange,
-  { duty, binding, environment, now }: RequestFacts,
-): RequestedChange['counted'] {
-  if (duty === undefined) return [];
-  return countApprovals(
-    { ...duty, given: duty.given.filter(({ id, digest }) => digest === set && !uncounted.includes(id)) },
-    {
-      environment: environment.name,
-      setDigest: set,
-      time: now,
-      origin: asked,
-      policiesDigest: binding && digestOfAll(binding.policies),
-    },
-  ).got;
-}
-
-function progressOf(
-  change: RequestedChange,
-  counted: RequestedChange['counted'],
-  { project, environment }: RequestFacts,
-): readonly RoleProgress[] {
-  return (environment.approvals ?? []).map(({ role, count, from }) => {
-    const approvedBy = counted.filter((one) => one.role === role).map(({ person }) => person);
-    const groups = Object.entries(project.login?.groups?.map ?? {}).flatMap(([name, own]) =>
-      own.some((group) => from.includes(group)) ? [membersOf(name)] : [],
-    );
-    const able = (project.people ?? []).filter(
-      (person) => isAmong(person, from) && isFree(person, change, counted),
-    );
-    return {
-      role,
-      count,
-      approvedBy,
-      missing: approvedBy.length >= count ? [] : [...able.map(({ name }) => name), ...groups],
-    };
-  });
-}
-
-/** Whether a person has neither requested, written nor approved the change. */
-const isFree = (
-  { name }: Person,
-  { asked }: RequestedChange,
-  counted: readonly { readonly person: string }[],
-): boolean =>
-  name !== asked.requester?.id &&
-  !asked.authors.includes(name) &&
-  !counted.some(({ person }) => person === name);
-
-/** Whether the change waits for an approval that this person could give. */
-export function waitsFor(
-  person: Person,
-  change: RequestedChange,
-  { state, approvals }: ChangeStatus,
-  { approvals: rules = [] }: Environment,
-): boolean {
-  const counted = approvals.flatMap(({ approvedBy }) => approvedBy.map((name) => ({ person: name })));
-  const isOpen = (role: string): boolean =>
-    approvals.some((one) => one.role === role && one.approvedBy.length < one.count);
-  return (
-    state === 'waiting' &&
-    isFree(person, change, counted) &&
-    rules.some(({ role, from }) => isOpen(role) && isAmong(person, from))
-  );
 }
 
 /** The sets of an application: the one in force, and the latest earlier one that has ended. */

@@ -2,6 +2,7 @@
 // A requested change as the server's routes `/v1/changes` show it to `deploy` and `approve`. Only the records in it are signed.
 import type { Liftable } from '../../config/process.ts';
 import type { Decision } from '../../evaluate/decide/decision.ts';
+import type { Obstacle } from '../../process/waiting.ts';
 
 /** How many digits of the set's digest make the id of a change. */
 export const ID_DIGITS = 12;
@@ -35,14 +36,6 @@ export interface RoleProgress {
   readonly missing: readonly string[];
   /** Set if the role is not required: its approvals would lift these, or have lifted them. Otherwise such a role is not listed. */
   readonly lifts?: readonly Liftable[];
-}
-
-/** A soak, a metric or a freeze that holds a change back. `rule` is that of its finding. */
-export interface Obstacle {
-  readonly rule: string;
-  readonly message: string;
-  /** When it ends, RFC 3339. Absent if that is unknown. */
-  readonly notBefore?: string;
 }
 
 /** One change in a list. */
@@ -109,5 +102,7 @@ export interface ApplicationView {
 
 /** The result of `POST /v1/rollbacks`, which resolves when every replica knows the rollback. */
 export interface RollbackView extends SetContent {
+  /** The statements of its change bundle, each file in base64. An earlier server sends none. */
+  readonly statements?: readonly string[];
   readonly page?: string;
 }

@@ -10,8 +10,10 @@ import { isSecretId } from '../drift/inspection.ts';
 import { isHook } from '../ids.ts';
 import type { Situation } from '../situation.ts';
 
+type Moment = Pick<Situation, 'environment' | 'timeline' | 'now'>;
+
 /** The freezes in force that stop a set: no lift covers them, and the set was not under way when they began. */
-export const stoppingFreezes = (set: ApprovedSet, situation: Situation): readonly Freeze[] =>
+export const stoppingFreezes = (set: ApprovedSet, situation: Moment): readonly Freeze[] =>
   freezesAt(situation.environment.freezes, situation.now).filter(
     (freeze) => !isLifted(freeze, set) && !wasUnderWay(set, freeze, situation),
   );
@@ -38,7 +40,7 @@ const HOOKS_MS = HOUR_MS;
  * Whether a set that has not started yet was being applied when a freeze began: an object had just been admitted, or a hook had been stored.
  * Both are limited in time, so that repeating a write which the API server refuses keeps no way open.
  */
-function wasUnderWay(set: ApprovedSet, freeze: Freeze, { timeline, now }: Situation): boolean {
+function wasUnderWay(set: ApprovedSet, freeze: Freeze, { timeline, now }: Moment): boolean {
   const admitted = timeline.admitted.get(set.digest);
   if (admitted === undefined || admitted.time <= (timeline.started.get(set.digest)?.time ?? '')) return false;
   const startMs = Date.parse(freeze.start);

@@ -2,6 +2,8 @@
 // The forms on the page of a change: approve or reject it, revoke it, or break the glass. Each says instead why the visitor cannot sign,
 // and shows the command that signs the same in a terminal.
 import { commandLine } from '../../../base/escape/shell.ts';
+import { requiredRules } from '../../../engine/approvals/index.ts';
+import { liftsText } from '../../../engine/process/waiting.ts';
 import { APPROVAL_DAYS, BREAK_GLASS_HOURS } from '../../../project/people/drafts.ts';
 import {
   areaField,
@@ -10,6 +12,7 @@ import {
   hiddenField,
   html,
   inputField,
+  mark,
   type Part,
   plural,
   postForm,
@@ -17,7 +20,7 @@ import {
   selectField,
   shortDigest,
 } from '../../../reports/html/parts/index.ts';
-import { ADDRESSES, type Site, type UiError, type Visitor } from '../../site/index.ts';
+import { ADDRESSES, type Change, type Site, type UiError, type Visitor } from '../../site/index.ts';
 import type { ApprovalEntry } from '../entries.ts';
 import {
   answerRefusal,
@@ -52,9 +55,16 @@ export function answerSection(
     );
   return section(
     'Your answer',
-    `An approval covers exactly ${plural(change.objects, 'object')}, for ${change.environment} alone. ${change.isRequested ? 'The last approval releases the change.' : 'After the last approval, a new check releases the change.'}`,
+    `An approval covers exactly ${plural(change.objects, 'object')}, for ${change.environment} alone. ${releaseText(change)}`,
     html`<div id="answer" class="stack">${answerPart(site, visitor, subject, answers)}${others}</div>`,
   );
+}
+
+function releaseText({ isRequested, waitsFor }: Change): string {
+  if (!isRequested) return 'After the last approval, a new check releases the change.';
+  return waitsFor
+    ? 'The server releases the change when nothing is missing.'
+    : 'The last approval releases the change.';
 }
 
 /** Each `…Refusal` says why the visitor cannot sign. `roles` are the visitor's roles, and `able` those in which an approval would count. */
@@ -68,9 +78,13 @@ function answerPart(
   const { environment, set } = change;
   const roles = approverRolesOf(site.found()?.project, environment, visitor);
   const able = roles.filter((role) => approveRefusal(site, visitor, subject, role) === undefined);
-  const lacking = approvals.roles.filter(({ given, count }) => given.length < count).map(({ role }) => role);
-  // The preselected role is, if possible, one that the visitor can approve in and that still lacks approvals.
-  const [role = 'ROLE'] = [...able.filter((one) => lacking.includes(one)), ...able, ...roles, ...lacking];
+  const open = approvals.roles.filter(({ given, count }) => given.length < count);
+  // The preselected role is, if possible, one that the visitor can approve in and that still lacks approvals. A lift comes last.
+  const lacking = [...new Set([...requiredRules(open), ...open])].map(({ role }) => role);
+  const [role = 'ROLE'] = [...lacking.filter((one) => able.includes(one)), ...able, ...roles, ...lacking];
+  const lifting = new Map(
+    approvals.roles.flatMap((one) => (one.lifts ? [[one.role, liftsText(one.lifts)]] : [])),
+  );
   const [noApproval, noRejection] = [
     approveRefusal(site, visitor, subject, role),
     rejectRefusal(visitor, subject),
@@ -88,7 +102,7 @@ function answerPart(
     choices.length > 1
       ? selectField(
           { name: 'role', label: 'Your role', value: role, help: 'You count once, in one role.' },
-          choices.map((one) => [one, one]),
+          choices.map((one) => [one, lifting.has(one) ? `${one}: lifts ${lifting.get(one)}` : one]),
         )
       : hiddenField('role', role),
     areaField(
@@ -100,13 +114,20 @@ function answerPart(
       },
       2,
     ),
-    html`<p class="buttons">${noApproval ? undefined : html`<button class="primary" name="answer" value="approve" formnovalidate>Approve</button>`}<button name="answer" value="reject">Reject</button></p>`,
+    html`<p class="buttons">${noApproval ? undefined : html`<button class="primary" name="answer" value="approve" formnovalidate>${choices.length === 1 && lifting.has(role) ? `Lift ${lifting.get(role)}` : 'Approve'}</button>`}<button name="answer" value="reject">Reject</button></p>`,
   ]);
-  const effect = html`<p><small>You sign on the next page. An approval lasts ${APPROVAL_DAYS} days and lifts no finding. A rejection counts until you revoke it.</small></p>`;
+  const exceptions = able
+    .filter((one) => lifting.has(one))
+    .map(
+      (one) =>
+        html`<p class="notice">${mark('warn', 'An exception:')} your approval as ${one} lifts ${lifting.get(one)} for this change. The record names you for it.</p>`,
+    );
+  const isEarly = Date.parse(change.notBefore ?? '') > site.host.now().getTime() + APPROVAL_DAYS * 86_400_000;
+  const effect = html`<p><small>You sign on the next page. An approval lasts ${APPROVAL_DAYS} days and lifts no ${exceptions.length > 0 ? 'other ' : ''}finding.${isEarly ? ' It would expire before the change can pass, and be asked for again.' : ''} A rejection counts until you revoke it.</small></p>`;
   return [
     noApproval && refusalPart(noRejection ?? noApproval),
     mine,
-    noRejection ? undefined : [form, effect],
+    noRejection ? undefined : [exceptions, form, effect],
     fold(html`<span><b>Answer on the command line</b></span>`, terminal),
   ];
 }

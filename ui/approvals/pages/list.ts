@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `/ui/approvals`: the requests that the visitor can sign, then those that wait for other people, then the latest signed answers.
 
+import { awaitedOf, liftsText } from '../../../engine/process/waiting.ts';
 import {
+  capitalised,
   durationText,
   emptyPart,
   headline,
@@ -12,6 +14,7 @@ import {
   section,
   tableOf,
   tablePart,
+  timePart,
 } from '../../../reports/html/parts/index.ts';
 import { objectLabel } from '../../diff/index.ts';
 import { anyOf, waitsFor } from '../../people/index.ts';
@@ -55,15 +58,19 @@ function waitingOf({ changes, requests }: ApprovalEntries, visitor: Visitor): re
   const ofChanges = changes.map((change) => ({
     name: html`${namePart({ kind: 'change', name: change.name, href: ADDRESSES.change(change.environment, change.set) })}<small>${plural(change.objects, 'object')}</small>`,
     ...{ environment: change.environment, requester: change.requester, since: Date.parse(change.since) },
-    needs: change.approvals.roles
-      .filter(({ given, count }) => given.length < count)
-      .map(({ role, given, count, able }) =>
-        needsPart(
-          `${plural(count - given.length, given.length > 0 ? 'more approval' : 'approval')} as ${role}`,
-          able,
-          visitor,
+    needs: [
+      change.approvals.roles
+        .filter(({ given, count }) => given.length < count)
+        .map(({ role, lifts, given, count, able }) =>
+          needsPart(
+            `${lifts ? `To lift ${liftsText(lifts)}: ` : ''}${plural(count - given.length, given.length > 0 ? 'more approval' : 'approval')} as ${role}`,
+            able,
+            visitor,
+          ),
         ),
-      ),
+      change.waitsFor &&
+        html`${capitalised(awaitedOf(change.waitsFor.map((rule) => ({ rule }))).join(' and '))}<small>${change.notBefore ? html`until ${timePart(change.notBefore)}` : 'no end is known'}</small>`,
+    ],
     isMine: waitsFor(change, visitor),
   }));
   const ofWaivers = requests.map(({ environment, id, rule, object, requester, notBefore, able }) => ({

@@ -10,6 +10,7 @@ import {
   mostDays,
   revocationsOf,
 } from '../../../engine/approvals/index.ts';
+import { liftsText } from '../../../engine/process/waiting.ts';
 import type { Draft } from '../../../project/people/draft.ts';
 import {
   approvalDraft,
@@ -121,9 +122,14 @@ export const changePlan: Planner = async (site, visit, time) => {
   refuseIf(approveRefusal(site, visitor, subject, role));
   const comment = optionalTextIn(form, 'comment');
   const policiesDigest = subject.decision.policiesDigest?.sha256;
+  const lifts = subject.approvals.roles.find((one) => one.role === role)?.lifts;
   return {
     draft: approvalDraft({ set, role, comment, policiesDigest, outline: subject.outline }, context),
-    ...{ title: `approval of ${name}`, address, fields: { answer, role, comment } },
+    ...{
+      title: lifts ? `lift of ${liftsText(lifts)} for ${name}` : `approval of ${name}`,
+      address,
+      fields: { answer, role, comment },
+    },
     faultIn: ({ standing: { approvals: duty } }, { id, person }) => {
       // `duty` is the environment's requirement with all approvals given. `exclusionsOf` says why one does not count.
       const given = duty?.given.find((one) => one.id === id && one.person === person);

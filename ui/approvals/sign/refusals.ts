@@ -120,6 +120,11 @@ export function approveRefusal(
   const hint = (text: string): string =>
     change.isRequested ? 'the requester must repeat countersign deploy' : text;
   const state = approvals.roles.find((one) => one.role === role);
+  if (state === undefined)
+    return conflict(
+      `the role ${JSON.stringify(role)} only makes exceptions, and this change needs none`,
+      'sign in that role when a freeze or its promotion holds the change back',
+    );
   const project = site.found()?.project;
   const [checked = '', now = ''] = [decision.projectDigest?.sha256, project?.digest];
   // A person may still sign a change that they approved in GitLab or GitHub, because a signature is the stronger evidence.

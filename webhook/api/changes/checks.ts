@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
-// The two checks of a change: when somebody asks for it, and by the server itself when its last approval has come. Each is evaluated first,
-// and then recorded while no other replica records one. So a change that a newer request has superseded is never released.
-import { APPROVAL_RULE, isApprovalRule, signerOfRequester } from '../../../engine/approvals/approval.ts';
+// The two checks of a change: when somebody asks for it, and by the server itself when what it waits for may have come. Each is evaluated
+// first, and then recorded while no other replica records one. So a change that a newer request has superseded is never released.
+import { isApprovalRule, signerOfRequester } from '../../../engine/approvals/approval.ts';
 import { REJECTED_RULE } from '../../../engine/approvals/rejection.ts';
 import type { Signer } from '../../../engine/approvals/signers.ts';
 import type { Identity } from '../../../engine/config/deployers.ts';
 import { ADOPT_AGAIN, adoptionFault } from '../../../engine/delivery/request/owners.ts';
+import { checkedMs, heldMsOf, isHeld, isSameProcess } from '../../../engine/delivery/request/process.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
+import { countedNow } from '../../../engine/delivery/request/roles.ts';
 import {
   bindingKey,
-  countedNow,
   type RequestFacts,
   statusOf,
   WAITING_MS,
 } from '../../../engine/delivery/request/state.ts';
 import { isInForce } from '../../../engine/delivery/timeline/timeline.ts';
 import type { Decision } from '../../../engine/index.ts';
+import { FREEZE_RULE, isProcessRule } from '../../../engine/process/rules.ts';
+import { awaitedOf } from '../../../engine/process/waiting.ts';
 import { WebhookError } from '../../error.ts';
 import type { CheckFacts, CheckResult } from '../check/checking.ts';
 import type { RequestedSet } from '../check/requested.ts';
@@ -77,29 +80,51 @@ export async function ask(
   return change;
 }
 
-/** Checks a waiting change again, if it has its approvals. An allow releases it. */
+/** Checks a waiting change again, if that is due. An allow releases it. A denial is recorded only if it differs from the last one. */
 export async function release(change: RequestedChange, context: ChangesContext): Promise<void> {
   const { environment } = change;
   const isDue = (): boolean => {
     const facts = factsOf(environment, context);
-    return facts.changes.some(({ check }) => check === change.check) && statusOf(change, facts).isDue;
+    return (
+      facts.changes.some(({ check }) => check === change.check) && statusOf(change, facts).due !== undefined
+    );
   };
   if (!isDue()) return;
-  const expected = countedNow(change, factsOf(environment, context)).map(({ digest }) => digest);
+  const before = factsOf(environment, context);
   const result = await evaluateAgain(change, context);
   if (result.decision.setDigest !== change.set)
     throw new WebhookError('INTERNAL', 'the stored objects of a change make another set');
+  // A lift counts only if it is needed, and the check has just found out whether it is.
+  const { process } = result.requested;
+  const expected = countedNow({ ...change, ...(process && { process }) }, before).map(({ digest }) => digest);
   const uncounted = [...(change.uncounted ?? []), ...expected].filter(
     (id) => !result.requested.counted.some(({ digest }) => digest === id),
   );
+  // Without its Secrets, such a change is evaluated only to fetch the evidence of its soak.
+  if (change.needsSecrets || isSameDenial(change, uncounted, result)) return;
   await context.replicas.alone(async () => {
     await context.store.catchUp();
     if (!isDue()) return;
     const fault = adoptionFault(result.requested, factsOf(environment, context));
-    if (fault === undefined) await record({ ...change, uncounted }, result, context);
+    const heldMs = heldMsOf(change, new Date(result.decision.time));
+    if (fault === undefined)
+      await record({ ...change, uncounted, ...(heldMs > 0 && { heldMs }) }, result, context);
     else await withhold(change, `${fault}; ${ADOPT_AGAIN}`, context);
   });
   await context.replicas.catchUp();
+}
+
+/** Whether a check has found the change waiting for the same as before. */
+function isSameDenial(change: RequestedChange, uncounted: readonly string[], result: RequestResult): boolean {
+  const ids = ({ counted }: Pick<RequestedChange, 'counted'>): string =>
+    counted.map(({ digest }) => digest).join();
+  return (
+    change.deniedBy === 'approvals' &&
+    deniedBy(result) === 'approvals' &&
+    uncounted.length === (change.uncounted ?? []).length &&
+    ids(change) === ids(result.requested) &&
+    isSameProcess(change.process, result.requested.process)
+  );
 }
 
 /** Ends the wait of a change without a release. Its last record, a denial, stays the latest. */
@@ -139,7 +164,7 @@ export function askedBefore(
   now: Date,
 ): ReadonlyMap<string, readonly Signer[]> {
   const open = changes.filter(
-    ({ deniedBy, time }) => deniedBy !== undefined && now.getTime() - Date.parse(time) < WAITING_MS,
+    (one) => one.deniedBy !== undefined && (isHeld(one) || now.getTime() - checkedMs(one) < WAITING_MS),
   );
   return new Map([...Map.groupBy(open, ({ sent }) => sent)].map(([sent, all]) => [sent, requestersOf(all)]));
 }
@@ -175,10 +200,8 @@ async function evaluate(
  * the latest one or in force, so a commit that changes nothing asks nobody.
  * @throws {WebhookError} CHANGE_REFUSED
  */
-function repeatedBy(
-  { decision, requested }: RequestResult,
-  facts: RequestFacts,
-): RequestedChange | undefined {
+function repeatedBy(result: RequestResult, facts: RequestFacts): RequestedChange | undefined {
+  const { decision, requested } = result;
   const own = facts.changes.filter(({ application }) => application === requested.application);
   const isSame = (one: RequestedChange): boolean =>
     one.sent === requested.sent && (!requested.isRevisionStated || one.revision === requested.revision);
@@ -195,17 +218,18 @@ function repeatedBy(
   // A break-glass, a rule that denies now, or a further author gives a waiting change another result.
   const excluded = [earlier.asked.requester?.id, ...earlier.asked.authors];
   const isUnchanged =
-    deniedBy(decision) === 'approvals' && requested.asked.authors.every((name) => excluded.includes(name));
+    deniedBy(result) === 'approvals' && requested.asked.authors.every((name) => excluded.includes(name));
   if (state === 'waiting') return isUnchanged ? earlier : undefined;
   if (earlier.set !== decision.setDigest || state === 'denied' || state === 'expired') return undefined;
-  const isLifted = state === 'rejected' && deniedBy(decision) !== 'rejection' && earlier === latest;
+  const isLifted = state === 'rejected' && deniedBy(result) !== 'rejection' && earlier === latest;
   return isLifted && !isInForce(facts.timeline, earlier.set) ? undefined : earlier;
 }
 
 /** No digest covers the values of Secrets, so the release of a change says nothing about the values that this request has. */
 function refuseDeniedSecrets({ decision, requested }: Pick<RequestResult, 'decision' | 'requested'>): void {
   const denial = blocking(decision).find(
-    ({ rule, object }) => !isApprovalRule(rule) && (object?.kind === 'Secret' || requested.needsSecrets),
+    ({ rule, object }) =>
+      !isApprovalRule(rule) && !isProcessRule(rule) && (object?.kind === 'Secret' || requested.needsSecrets),
   );
   if (denial !== undefined)
     throw changeRefused(
@@ -217,12 +241,19 @@ function refuseDeniedSecrets({ decision, requested }: Pick<RequestResult, 'decis
 const blocking = ({ verdict, findings }: Decision): Decision['findings'] =>
   verdict === 'allow' ? [] : findings.filter(({ result }) => result === 'fail' || result === 'error');
 
-function deniedBy(decision: Decision): RequestedChange['deniedBy'] {
+function deniedBy({ decision, requested }: RequestResult): RequestedChange['deniedBy'] {
   const { verdict } = decision;
   if (verdict === 'allow') return undefined;
   const rules = blocking(decision).map(({ rule }) => rule);
   if (rules.includes(REJECTED_RULE)) return 'rejection';
-  return verdict === 'deny' && rules.every((rule) => rule === APPROVAL_RULE) ? 'approvals' : 'rules';
+  return requested.onlyWaits ? 'approvals' : 'rules';
+}
+
+/** The note of a change that only its process denies. No waiver covers such a finding, so the usual note would mislead. */
+function processRefusal(decision: Decision): Pick<RequestedChange, 'refusal'> {
+  const found = blocking(decision).filter(({ rule }) => !isApprovalRule(rule));
+  const lasting = found.find(({ rule, notBefore }) => rule !== FREEZE_RULE && notBefore === undefined);
+  return lasting && found.every(({ rule }) => isProcessRule(rule)) ? { refusal: lasting.message } : {};
 }
 
 type Request = Omit<RequestedChange, 'order' | 'check' | 'decision' | 'counted'> & {
@@ -231,33 +262,37 @@ type Request = Omit<RequestedChange, 'order' | 'check' | 'decision' | 'counted'>
 
 /** Signs the record of a check, which publishes an allow, and then stores the check. */
 async function record(
-  { deniedBy: _earlier, ...request }: Request,
+  { deniedBy: _earlier, process: _seen, ...request }: Request,
   result: RequestResult,
   { checks, store, replicas, log }: ChangesContext,
 ): Promise<RequestedChange> {
+  const denial = deniedBy(result);
   const { decision, titles, restsOn = [], requested } = result;
   const statements = checks.statementsBehind(restsOn).map((bytes) => Buffer.from(bytes).toString('base64'));
   const signed = await checks.record(result);
   // A replica that sees the release then waits until all have read the change bundle.
   if (decision.verdict === 'allow') await replicas.announce();
   const check = nextCheck(store);
-  const denial = deniedBy(decision);
   const change = {
     ...request,
     order: request.order ?? check,
     check,
     decision: decision.id,
+    checked: decision.time,
     counted: requested.counted,
+    ...(requested.process && { process: requested.process }),
+    ...(denial === 'rules' && processRefusal(decision)),
     ...(denial && { deniedBy: denial }),
   };
   const { removals, listing, objects } = requested;
-  const body = denial === 'approvals' ? requested.body : '';
+  // A freeze may begin before a released change is applied, and the server then checks it again.
+  const body = denial === undefined || denial === 'approvals' ? requested.body : '';
   await store.put(change, { body, removals, listing, objects, decision, titles, record: signed, statements });
   await replicas.announce();
   log({
     level: decision.basis === 'break-glass' ? 'warn' : 'info',
     event: 'change',
-    message: `${JSON.stringify(change.application)} ${denial === undefined ? 'is released' : denial === 'approvals' ? 'waits for approvals' : 'is denied'}`,
+    message: `${JSON.stringify(change.application)} ${denial === undefined ? 'is released' : denial === 'approvals' ? `waits for ${awaitedOf(requested.process?.obstacles ?? []).join(' and ') || 'approvals'}` : 'is denied'}`,
     environment: change.environment,
     set: change.set,
     decision: decision.id,

@@ -3,12 +3,16 @@
 import { hash } from 'node:crypto';
 import type { Signer } from '../../../attest/sign/key.ts';
 import { type Identity, mayDeploy } from '../../../engine/config/deployers.ts';
+import { environmentAnywhere } from '../../../engine/config/environments.ts';
+import type { Environment } from '../../../engine/config/project.ts';
 import { personOfSshKey } from '../../../engine/config/ssh.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
-import { type RequestFacts, statusOf, waitsFor } from '../../../engine/delivery/request/state.ts';
+import { waitsFor } from '../../../engine/delivery/request/roles.ts';
+import { type RequestFacts, statusOf } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import { personOfToken } from '../../../project/people/standing.ts';
+import type { ServerEvidence } from '../../../project/process/source.ts';
 import type { Deliveries } from '../../delivery/index.ts';
 import { WebhookError } from '../../error.ts';
 import type { Log } from '../../observability/log.ts';
@@ -32,7 +36,11 @@ export interface ChangesOptions {
     | 'readTimelines'
     | 'readOwnSource'
     | 'anticipate'
-  >;
+  > & {
+    readonly evidence?: Pick<ServerEvidence, 'known'> & {
+      want(environment: Environment, images: readonly string[]): void;
+    };
+  };
   /** Puts the statements that the record sources hold into force. */
   readonly useStatements: () => Promise<void>;
   readonly pageOf: (environment: string, set: string) => string | undefined;
@@ -45,6 +53,8 @@ export interface ChangesOptions {
 export interface ChangesContext extends ChangesOptions {
   readonly store: RequestStore;
   readonly replicas: Replicas;
+  /** By the id of its decision: why the last attempt to check a waiting change again has failed. */
+  readonly troubles: Map<string, string>;
 }
 
 /** The names of the environments in which this server takes requests. */
@@ -55,7 +65,7 @@ export const environmentsOf = ({ settings }: Pick<ChangesOptions, 'settings'>): 
 export function factsOf(name: string, context: ChangesContext): RequestFacts {
   const { settings, deliveries, store, now } = context;
   const { callerRules: { project } = {}, policies } = settings() ?? {};
-  const environment = project?.environments.find((one) => one.name === name);
+  const environment = project && environmentAnywhere(project, name);
   const { rules, takesRequests } = policies?.environments.get(name) ?? {};
   if (project === undefined || environment === undefined || rules === undefined || !takesRequests)
     throw new WebhookError(
@@ -83,6 +93,13 @@ export function factsOf(name: string, context: ChangesContext): RequestFacts {
         (['id', 'trust', 'starter'] as const).every((key) => today[key] === requester?.[key]);
       return isSame && mayDeploy(project, environment, identity);
     },
+    evidence: (images) => {
+      deliveries.evidence?.want(
+        environment,
+        images.flatMap(({ digest }) => digest ?? []),
+      );
+      return deliveries.evidence?.known(environment) ?? { applied: [], revoked: [] };
+    },
     binding: rules.binding,
     duty: rules.standing?.approvals,
     sets: deliveries.sets().filter((one) => one.environment === name),
@@ -94,27 +111,29 @@ export function summaryOf(
   change: RequestedChange,
   facts: RequestFacts,
   { person }: Pick<Identity, 'person'>,
-  { pageOf }: ChangesOptions,
+  { pageOf, troubles }: ChangesContext,
 ): ChangeSummary {
   const { set, environment, application, revision, time, asked, purpose: { reason, ticket } = {} } = change;
-  const status = statusOf(change, facts);
+  const { due, ...status } = statusOf(change, facts);
+  const trouble = due && troubles.get(change.decision);
   const page = pageOf(environment, set);
   return {
     ...{ set, environment, application, time, requester: asked.requester?.id ?? 'somebody' },
     ...(revision !== undefined && { revision }),
     ...(reason !== undefined && { reason }),
     ...(ticket !== undefined && { ticket }),
-    ...{ state: status.state, note: status.note, approvals: status.approvals },
+    ...status,
+    ...(trouble && { trouble, note: `${status.note}; its check has failed, and is tried again: ${trouble}` }),
     isForCaller: person !== undefined && waitsFor(person, change, status, facts.environment),
     ...(page !== undefined && { page }),
   };
 }
 
 export const versionOf = (
-  { state, approvals }: ChangeSummary,
+  { state, note, approvals }: ChangeSummary,
   { check }: RequestedChange,
   isKnown: boolean,
-): string => hash('sha256', JSON.stringify([state, approvals, check, isKnown])).slice(0, 16);
+): string => hash('sha256', JSON.stringify([state, note, approvals, check, isKnown])).slice(0, 16);
 
 export const changeRefused = (why: string, hint: string): WebhookError =>
   new WebhookError('CHANGE_REFUSED', why, { hint });

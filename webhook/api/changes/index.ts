@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// The server's side of `deploy` and `approve`: it keeps the changes that wait, takes approvals, and releases a change after the last one.
+// The server's side of `deploy` and `approve`: it keeps the changes that wait, takes approvals, and releases a change when nothing is missing.
 // - endpoint.ts identifies the caller and reads the body. routes.ts answers each route.
 // - checks.ts checks and records a change, through `../check`. statements.ts stores what people sign, and rollbacks.
 // - store.ts keeps the requests, and replicas.ts makes all replicas read them. context.ts has the parts that they share.
-// - warming.ts does the slow parts of a release while the change still waits.
+// - releases.ts says when a waiting change is checked again. warming.ts does the slow parts of a release while the change still waits.
 // engine/delivery/request computes the state of a change, and says which stored checks are spent.
 import { EventEmitter } from 'node:events';
-import { repeat, sharedRuns } from '../../../base/async.ts';
+import { repeat } from '../../../base/async.ts';
 import { failureOf } from '../../../base/error.ts';
 import { isSpent } from '../../../engine/delivery/request/spent.ts';
-import { statusOf } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary, SetContent } from '../../../engine/delivery/request/view.ts';
-import { askedBefore, release } from './checks.ts';
+import { askedBefore } from './checks.ts';
 import { type ChangesContext, type ChangesOptions, environmentsOf, factsOf, summaryOf } from './context.ts';
+import { openReleases } from './releases.ts';
 import { openReplicas } from './replicas.ts';
 import { type ChangeRoutes, openRoutes } from './routes.ts';
 import { openRequestStore } from './store.ts';
@@ -36,7 +36,7 @@ export interface ChangesService extends Requests {
   close(): Promise<void>;
 }
 
-/** Statements also arrive in the Project's folder and in other record sources, and a release that has failed is tried again. */
+/** Statements also arrive in the Project's folder and in other record sources, and soaks and freezes end without an event. */
 const SWEEP_MS = 2_000;
 const PRUNE_MS = 60_000;
 
@@ -65,18 +65,16 @@ export function openChanges(options: ChangesOptions): ChangesService {
     options.onChange();
   };
   const replicas = openReplicas({ url: place.url, read, isNeeded, failed });
-  const context: ChangesContext = { ...options, store, replicas };
-  const known = () =>
-    environmentsOf(options)
-      .filter((name) => deliveries.timelineOf(name) !== undefined)
+  const context: ChangesContext = { ...options, store, replicas, troubles: new Map() };
+  /** The facts of the environments that have requests. */
+  const known = () => {
+    const asked = new Set(store.changes().map(({ environment }) => environment));
+    return environmentsOf(options)
+      .filter((name) => asked.has(name) && deliveries.timelineOf(name) !== undefined)
       .map((name) => factsOf(name, context));
-  const sweep = sharedRuns(async () => {
-    // Only the newest request of an application can wait. This runs beside admissions, so the others must cost nothing.
-    for (const facts of known())
-      for (const [change] of Map.groupBy(facts.changes, ({ application }) => application).values())
-        if (change?.deniedBy === 'approvals' && statusOf(change, facts).isDue)
-          await release(change, context).catch(failed);
-  });
+  };
+  const releases = openReleases(context, { known, failed });
+  const sweep = releases.afterSignatures;
   const warm = openWarming(context);
   let prunedMs = Number.NEGATIVE_INFINITY;
   const prune = async (): Promise<void> => {
@@ -100,6 +98,10 @@ export function openChanges(options: ChangesOptions): ChangesService {
     }
     return SWEEP_MS;
   });
+  const stopClock = repeat(SWEEP_MS, async () => {
+    if (isRead) await releases.afterTime().catch(failed);
+    return SWEEP_MS;
+  });
   return {
     context,
     askedBefore: (name) =>
@@ -111,7 +113,7 @@ export function openChanges(options: ChangesOptions): ChangesService {
     list: () =>
       known()
         .flatMap((facts) =>
-          facts.changes.slice(0, MOST_LISTED).map((one) => summaryOf(one, facts, {}, options)),
+          facts.changes.slice(0, MOST_LISTED).map((one) => summaryOf(one, facts, {}, context)),
         )
         .sort((a, b) => b.time.localeCompare(a.time)),
     content: async (environment, set) => {
@@ -125,6 +127,7 @@ export function openChanges(options: ChangesOptions): ChangesService {
     },
     close: async () => {
       stop();
+      stopClock();
       await replicas.close();
       await store.close();
     },

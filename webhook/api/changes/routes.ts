@@ -6,14 +6,17 @@ import { parseJson } from '../../../base/json/parse.ts';
 import { parseStrict } from '../../../base/json/strict.ts';
 import type { Identity } from '../../../engine/config/deployers.ts';
 import { mayRead } from '../../../engine/config/readers.ts';
+import { STATEMENTS_FOLDER } from '../../../engine/delivery/bundle/files.ts';
 import { LISTING_FILE, OBJECTS_FILE, RECORD_FILE } from '../../../engine/delivery/bundle/index.ts';
 import type { ApprovedSet } from '../../../engine/delivery/bundle/set.ts';
 import { ownersOf } from '../../../engine/delivery/request/owners.ts';
+import { checkedMs, isHeld } from '../../../engine/delivery/request/process.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
 import {
   idOf,
   type RequestFacts,
   setsOfApplication,
+  statusOf,
   WAITING_MS,
 } from '../../../engine/delivery/request/state.ts';
 import {
@@ -189,7 +192,11 @@ export function openRoutes(
       await replicas.catchUp();
       const changes = visible(request).flatMap((facts) =>
         facts.changes
-          .filter(({ time }) => facts.now.getTime() - Date.parse(time) < WAITING_MS)
+          .filter(
+            (one) =>
+              facts.now.getTime() - checkedMs(one) < WAITING_MS ||
+              (isHeld(one) && statusOf(one, facts).state === 'waiting'),
+          )
           .map((one) => summaryOf(one, facts, request.identity, context)),
       );
       return { changes: changes.sort((a, b) => b.time.localeCompare(a.time)) };
@@ -234,7 +241,10 @@ export function openRoutes(
           hint: 'try again',
         });
       const page = context.pageOf(environment, set);
-      return { ...contentOf(earlier), ...(page !== undefined && { page }) };
+      const statements = [...deliveries.filesOf(earlier)].flatMap(([name, bytes]) =>
+        name.startsWith(`${STATEMENTS_FOLDER}/`) ? Buffer.from(bytes).toString('base64') : [],
+      );
+      return { ...contentOf(earlier), statements, ...(page !== undefined && { page }) };
     },
     'POST /v1/statements': async (request) => {
       named(request);

@@ -2,9 +2,11 @@
 // What a check adds for `POST /v1/changes`: the request without the values of Secrets, so that the server can check it again by itself.
 import type { ChangeOrigin } from '../../../engine/approvals/index.ts';
 import { REJECTED_RULE } from '../../../engine/approvals/rejection.ts';
+import { checkedProcessOf } from '../../../engine/delivery/request/process.ts';
 import type { RequestContent, RequestedChange } from '../../../engine/delivery/request/request.ts';
 import type { Decision, Evaluation } from '../../../engine/index.ts';
 import type { Document } from '../../../engine/manifest/index.ts';
+import { onlyWaits } from '../../../engine/process/waiting.ts';
 import { maskSecret } from '../../../engine/replay/mask.ts';
 import { unsignedChange } from '../../../project/changes/unsigned.ts';
 import { WebhookError } from '../../error.ts';
@@ -19,11 +21,13 @@ export interface FirstCheck {
 export interface RequestedSet
   extends Pick<
       RequestedChange,
-      'application' | 'revision' | 'sent' | 'asked' | 'purpose' | 'needsSecrets' | 'counted'
+      'application' | 'revision' | 'sent' | 'asked' | 'purpose' | 'needsSecrets' | 'counted' | 'process'
     >,
     Pick<RequestContent, 'body' | 'removals' | 'listing' | 'objects'> {
   /** Whether the requester has named the revision. Otherwise it is the commit of their job or checkout. */
   readonly isRevisionStated: boolean;
+  /** Whether only approvals, time or a lift are missing. */
+  readonly onlyWaits: boolean;
 }
 
 interface CheckedRequest {
@@ -54,6 +58,7 @@ export function requestedSetOf(
   const body = maskedBody(request, documents);
   const { listing, objects } = unsignedChange(evaluation, documents);
   const { revision } = set.heading;
+  const process = checkedProcessOf(evaluation);
   return {
     ...{
       application,
@@ -65,8 +70,10 @@ export function requestedSetOf(
     },
     ...(revision !== undefined && { revision }),
     ...(purpose && { purpose }),
+    ...(process && { process }),
     ...(!haveSameResults(decision, checkMasked(body)) && { needsSecrets: true }),
     isRevisionStated: request.revision !== undefined,
+    onlyWaits: onlyWaits({ ...decision, approvalRule, process: evaluation.process }),
     counted: approvalRule?.got ?? [],
     removals: set.entries.flatMap(({ id, digest }) => (digest === undefined ? [id] : [])),
   };
