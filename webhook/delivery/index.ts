@@ -7,9 +7,10 @@
 // - controller.ts runs the background loop, with the cluster's identity.ts and definitions.ts. scoped.ts applies the latter to ids.
 // - timekeeper.ts advances the timelines. journal.ts stores them, and event_reader.ts reads them from the ledger (reading_worker.ts).
 // - cluster/ reads the objects back and reports drift, with the help of the notes.ts that admissions leave.
+// - runs.ts watches for how long images run, and evidence/ supplies these runs to promotions.
 // - adoption/ turns running objects into a first set, for `countersign adopt`.
 
-import { waitAtMost } from '../../base/async.ts';
+import { sharedRuns, waitAtMost } from '../../base/async.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ChangeFiles } from '../../engine/delivery/bundle/index.ts';
 import type { ApprovedSet, Refusal } from '../../engine/delivery/bundle/set.ts';
@@ -32,6 +33,7 @@ import { logArrivals } from './arrivals.ts';
 import { type Catalogues, openCatalogues } from './catalogues.ts';
 import { type DeliveryController, type OpenLedger, startDeliveryController } from './controller.ts';
 import { checkAdmissionDelivery, checkUnprotected, uncheckedApprovalsWarning } from './deliver.ts';
+import { type EvidenceService, openEvidence } from './evidence/index.ts';
 import { openFreezeFilter } from './freezes.ts';
 import {
   environmentOfRequest,
@@ -60,6 +62,8 @@ export interface Deliveries {
   readonly readTimelines: DeliveryController['readTimelines'];
   /** Reads only the record source beside the ledger, so that a slow registry delays no release. */
   readOwnSource(): Promise<void>;
+  /** The evidence for promotions. It has no answers before its own `start`. */
+  readonly evidence: EvidenceService;
   readonly anticipate: Catalogues['anticipate'];
   readonly compareAfter: DeliveryController['compareAfter'];
   /** Why no new set may start in a protected environment: a record source has failed for too long. */
@@ -101,6 +105,8 @@ export interface DeliveriesOptions {
  * pods.
  */
 const FIRST_MS = 30_000;
+/** The longest wait for the newest evidence, where older evidence can only delay a change. */
+const EVIDENCE_MS = 3_000;
 
 export function openDeliveries(
   settings: DeliverySettings,
@@ -150,6 +156,19 @@ export function openDeliveries(
       onPublished?.();
     },
   });
+  const advance = sharedRuns(async () => controller?.runOnce());
+  const evidence = openEvidence({
+    ...{
+      place: settings.ledger,
+      gauges,
+      log,
+      now,
+      protection: () => protection,
+      published: sources.statements,
+    },
+    situationOf: (environment) => (sources.hasLoaded() ? controller?.situationOf(environment) : undefined),
+    advance: () => waitAtMost(advance(), EVIDENCE_MS),
+  });
   gauges.publish('cluster_connection', () => controller && Number(api !== undefined));
   gauges.publish('drift_objects', () => controller?.drift());
   gauges.publish('unreadable_resources', () =>
@@ -195,6 +214,7 @@ export function openDeliveries(
   return {
     published: sources.statements,
     sets: () => sets,
+    evidence,
     filesOf: (set) => {
       const files = sources.filesOf(set);
       if (files === undefined)
@@ -257,8 +277,9 @@ export function openDeliveries(
     async catchUp() {
       await sources.catchUp();
       await controller?.runOnce();
+      await waitAtMost(evidence.poll(), EVIDENCE_MS);
     },
-    close: async () => void (await Promise.all([sources.close(), controller?.close()])),
+    close: async () => void (await Promise.all([evidence.close(), sources.close(), controller?.close()])),
   };
 }
 

@@ -187,6 +187,7 @@ export function openEvidence(options: EvidenceOptions): EvidenceService {
       recorder = opened;
       void (async () => {
         // Nothing waits for a poll, so that a silent server delays no other.
+        polls();
         while (await sleep(POLL_MS, true, { ref: false, signal: stopping.signal }).catch(() => false))
           polls();
       })();
