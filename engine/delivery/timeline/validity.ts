@@ -65,7 +65,7 @@ export function validityOf(
   const successor = successorOf(set, situation);
   if (successor !== undefined) return returnTo(set, successor, situation, intent);
   const late = startFault(set, situation);
-  if (late === undefined) return startUnlessFrozen(set, situation);
+  if (late === undefined) return startUnlessFrozen(set, situation, intent);
   if (!wasInForce) return refused(late);
   // The record has been in force, but could not start today. It may be a later check of a set that was running already. So the search for a
   // newer set is repeated with the time of the record that started the set.
@@ -75,13 +75,19 @@ export function validityOf(
   // A set that was left by a rollback may be applied again: it is the newest that people approved.
   const end = endOfSet(timeline, set.digest);
   return end === undefined || isRecent(end.time, situation)
-    ? startUnlessFrozen(set, situation)
+    ? startUnlessFrozen(set, situation, intent)
     : refused(late);
 }
 
-function startUnlessFrozen(set: ApprovedSet, situation: Situation): Validity {
+/** A declared rollback may also lead to a newer set, which an earlier rollback has left. No freeze stops that either. */
+function startUnlessFrozen(set: ApprovedSet, situation: Situation, { isRollingBack }: Intent): Validity {
   const [freeze] = stoppingFreezes(set, situation);
-  return freeze === undefined
+  if (freeze === undefined) return { is: 'start' };
+  const { timeline } = situation;
+  const end = timeline.confirmed.has(set.record) ? endOfSet(timeline, set.digest) : undefined;
+  return end !== undefined &&
+    isRecent(end.time, situation) &&
+    (isRollingBack || isRollbackSigned(set, end.time, situation))
     ? { is: 'start' }
     : refused({ message: `the environment is frozen for ${JSON.stringify(freeze.reason)}` });
 }

@@ -25,7 +25,7 @@ afterEach(async () => {
 const read = (name: string): string => readFileSync(shop.path(name), 'utf8');
 const run = (...argv: readonly string[]) => countersign(argv, { now: () => new Date() });
 
-/** Resolves with `allowed`, or with the rule in the denial. */
+/** Resolves with `allowed`, or with the rule about the process in the denial. */
 function admit(fields: Record<string, unknown>): Promise<string | undefined> {
   const options = {
     method: 'POST',
@@ -38,7 +38,7 @@ function admit(fields: Record<string, unknown>): Promise<string | undefined> {
       const response = at(await json(reply), 'response');
       const message = textAt(response, 'status', 'message') ?? '';
       resolve(
-        at(response, 'allowed') === true ? 'allowed' : (/\[(\w+\.\w+)\]/.exec(message)?.[1] ?? message),
+        at(response, 'allowed') === true ? 'allowed' : (/^- (process\.\w+):/m.exec(message)?.[1] ?? message),
       );
     })
       .on('error', reject)

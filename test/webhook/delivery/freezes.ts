@@ -74,22 +74,28 @@ describe('a freeze in a protected environment', () => {
   it('lets a started set finish, and lets repairs, acts on call and a declared rollback through', async () => {
     const world = await open({ onCall: [ANN] });
     const first = await world.deploy([web(), config('a')]);
-    await world.publish([web('2'), config('a', '2')]);
+    const second = await world.publish([web('2'), config('a', '2')]);
     await world.apply(config('a', '2'));
     enter(world, 2);
     const rest = rulesOf(await world.apply(web('2')));
     await world.plant(config('a', 'drifted'));
     const repair = rulesOf(await world.apply(config('a', '2')));
     const scale = rulesOf(await world.apply(web('2', { spec: { replicas: 9 } }), { user: 'ann', ...DRY }));
-    await world.order({
-      ...{ kind: 'rollback', id: 'o', environment: 'production', person: 'bob', set: first.digest },
-      ...{ time: world.time.toISOString(), until: later(9).toISOString() },
-    });
+    const declare = (set: string): Promise<void> => {
+      world.pass(SECOND);
+      return world.order({
+        ...{ kind: 'rollback', id: set, environment: 'production', person: 'bob', set },
+        ...{ time: world.time.toISOString(), until: later(9).toISOString() },
+      });
+    };
+    await declare(first.digest);
     const back = rulesOf(await world.apply(web()));
     const forth = rulesOf(await world.apply(web('2')));
-    expect({ rest, repair, scale, back, forth }).toEqual({
+    await declare(second.digest);
+    const declared = rulesOf(await world.apply(web('2')));
+    expect({ rest, repair, scale, back, forth, declared }).toEqual({
       ...{ rest: ['approved'], repair: ['approved'], scale: ['on-call.scale'] },
-      ...{ back: ['approved', 'rollback'], forth: FROZEN },
+      ...{ back: ['approved', 'rollback'], forth: FROZEN, declared: ['approved'] },
     });
   });
 
