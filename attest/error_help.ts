@@ -196,6 +196,14 @@ export const ATTEST_HELP = {
       'Content is malformed, too large or differs from its digest, or an image has too many attachments.',
     fix: 'Push the artifact again, or remove unrelated attachments.',
   },
+  PROMETHEUS_UNAVAILABLE: {
+    cause: 'The Prometheus of a promotion is unreachable, too slow, or requires a credential.',
+    fix: 'Check its address, or set a `COUNTERSIGN_PROMETHEUS_…` variable.',
+  },
+  PROMETHEUS_ANSWER: {
+    cause: 'Prometheus refused a query, or its answer is incomplete or has more than 100 series.',
+    fix: 'Try the query in Prometheus. It must return a vector or a scalar, without warnings.',
+  },
   FORGE_UNAVAILABLE: {
     cause:
       'GitLab or GitHub is unreachable, rate-limited or sent an unreadable response. Nothing was signed.',

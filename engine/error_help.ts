@@ -299,6 +299,18 @@ export const FINDING_HELP = {
     cause: 'No rule evaluated the request: Conftest rules see only created or changed objects.',
     fix: 'Nothing is required. To evaluate deletions, write a native rule: docs/reference/rego.md.',
   },
+  'process.freeze': {
+    cause: 'The environment is frozen, so no change starts.',
+    fix: 'Wait for the time in the message, as `countersign deploy` does. A role with `lifts: [freezes]` can approve an exception.',
+  },
+  'process.metric': {
+    cause: 'A metric of an earlier environment is beyond its limit, is NaN, or has no value.',
+    fix: 'Fix the version or the query, and let it soak again. A role with `lifts: [promotion]` can approve an exception.',
+  },
+  'process.soak': {
+    cause: 'A new image has no digest, or has not run long enough in an earlier environment.',
+    fix: 'Deploy the same digest there, and wait for the soak. A role with `lifts: [promotion]` can approve an exception.',
+  },
   'record.revoked': {
     cause: 'An allow was recorded but could not be delivered, so this record revokes it.',
     fix: 'Run the check again.',

@@ -39,10 +39,11 @@ export function openChangeBundleOutput(path: string, io: Io): ChangeBundleOutput
 
 /** The change bundle of a local check. Undefined unless the verdict is allow. */
 export function changeBundleOf(
-  { evaluation, documents }: Pick<EvaluatedCheck, 'evaluation' | 'documents'>,
+  { evaluation, documents, evidence }: Pick<EvaluatedCheck, 'evaluation' | 'documents' | 'evidence'>,
   record: SigstoreBundle,
   { args, found }: { readonly args: Args; readonly found: LoadedProject | undefined },
 ): ChangeFiles | undefined {
-  const statements = readSupportingStatements(restsOnDecision(evaluation), found, args.list('approvals'));
+  const ofPeople = readSupportingStatements(restsOnDecision(evaluation), found, args.list('approvals'));
+  const statements = [...ofPeople, ...evidence.map((bytes) => ({ bytes }))];
   return makeChangeBundle({ evaluation, documents, record, statements });
 }

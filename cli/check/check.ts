@@ -250,7 +250,9 @@ async function checkFor(
         })
       : undefined;
     try {
-      const files = written && bundling?.changeBundleOf({ evaluation, documents }, written.record, settings);
+      const files =
+        written &&
+        bundling?.changeBundleOf({ ...evaluated, evaluation, documents }, written.record, settings);
       if (written !== undefined) bundle?.put(files);
       reports.place();
       // This step comes last, because a cluster may use the stored change bundle at once.

@@ -30,6 +30,7 @@ import {
 import type { Installation } from '../../project/installation.ts';
 import type { OpenedKey } from '../../project/keys.ts';
 import { type PreparedRules, prepare } from '../../project/policies/prepare.ts';
+import type { GatheredPromotion } from '../../project/process/gather.ts';
 import { type LoadedProject, userCache } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
 import type { Args } from '../args.ts';
@@ -93,6 +94,8 @@ export interface EvaluatedCheck {
   readonly sources: readonly Source[];
   /** The evaluated objects. */
   readonly documents: readonly Document[];
+  /** The files of the `applied/v1` statements that the promotion rests on. */
+  readonly evidence: readonly Uint8Array[];
 }
 
 /** One check: its settings, its environment, and how its policy bundles are opened. */
@@ -159,11 +162,8 @@ async function evaluateWith(
   const people = needsStatements
     ? await (await import('./people.ts')).gatherCheckStatements({ args, io, found, environment, key, tokens })
     : undefined;
-  const facts = {
-    ...tokens,
-    ...people?.change,
-    ...(key === undefined && { process: { isUnsigned: true as const } }),
-  };
+  const { process, evidence } = await processOf(check, objects.documents);
+  const facts = { ...tokens, ...people?.change, process };
   const trust = await trustDigestFor(found?.project, { claims, ...tokens, people });
 
   const rules = {
@@ -187,7 +187,18 @@ async function evaluateWith(
     : withoutRenderedValues(traced, { sources, documents: all }, inputs.unchecked ?? []);
   const decision = withUnusedTests(withSpareDefaults(real, sources), { sources, documents: all });
   const skipped = skippedOf(inputs, all);
-  return { evaluation: { ...evaluation, decision }, prepared, skipped, origin, sources, documents };
+  return { evaluation: { ...evaluation, decision }, prepared, skipped, origin, sources, documents, evidence };
+}
+
+/** The facts about a promotion. A check without a record asks nobody, and only warns of the process. */
+async function processOf(
+  { settings: { key, found, args }, environment, io }: Check,
+  documents: readonly Document[],
+): Promise<Pick<GatheredPromotion, 'process' | 'evidence'>> {
+  if (key === undefined) return { process: { isUnsigned: true }, evidence: [] };
+  if (found === undefined || environment?.promotion === undefined) return { process: {}, evidence: [] };
+  const target = { environment: environment.name, rule: environment.promotion, time: io.now() };
+  return (await import('./promotion.ts')).promotionOfCheck(documents, target, { found, args, io });
 }
 
 /** `all` has the objects as read, `documents` the same in their namespace, and `unread` the errors of unreadable files. */

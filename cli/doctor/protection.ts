@@ -2,6 +2,7 @@
 // For `doctor`: examines whether a Project has everything that a protected environment needs. The webhook admits a change there only with a
 // signed record, so it needs a source of records, a trusted key and a trusted ledger.
 import { signersFor } from '../../attest/trust/index.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment, Project } from '../../engine/config/project.ts';
 import { trustOf } from '../../project/people/standing.ts';
@@ -9,12 +10,16 @@ import type { Diagnosis } from '../../webhook/index.ts';
 
 const subject = 'require';
 
-/** Says nothing about environments that have neither `approvals` nor a required record. @throws {AttestError} TRUST_SHAPE */
+/** Says nothing about environments that have no `approvals`, `promotion` or required record. @throws {AttestError} TRUST_SHAPE */
 export const examineProtection = (project: Project): readonly Diagnosis[] =>
   project.environments.flatMap((environment): readonly Diagnosis[] => {
     const title = `environment ${JSON.stringify(environment.name)}`;
     if (isProtected(environment)) return examineProtected(environment, title, project);
-    if (environment.approvals === undefined || environment.require !== undefined) return [];
+    if (environment.promotion !== undefined) {
+      const message = `${title} has promotion, but the webhook admits images that have not soaked`;
+      return [{ subject, result: 'warn', message, hint: 'set "require: [policy, record]"' }];
+    }
+    if (requiredRules(environment.approvals).length === 0 || environment.require !== undefined) return [];
     const message = `${title} has approvals, but the webhook admits changes that nobody approved`;
     const hint =
       'set "require: [policy, record]" (docs/start/protected-environment.md), or "require: [policy]" if only pipelines check approvals';

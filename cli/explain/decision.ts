@@ -6,8 +6,10 @@ import { oneLine } from '../../base/escape/log.ts';
 import { isApprovalRule } from '../../engine/approvals/index.ts';
 import { recordedAct } from '../../engine/delivery/on_call/index.ts';
 import type { DecisionPredicate, RecordedFinding, RecordedProof } from '../../engine/record/predicate.ts';
+import { processLines } from '../../engine/record/process_lines.ts';
 import type { FindingExplanation } from '../../reports/explain/findings.ts';
 import { exemptionText } from '../../reports/html/report/exemptions.ts';
+import { capitalised } from '../../reports/html/report/words.ts';
 import { approvalPart, type DeniedChange, emergencyPart, waiverPart } from './ways.ts';
 
 /** The content of the page. `denied` is absent if there is nothing to let through. */
@@ -46,6 +48,7 @@ export function decisionPage({ decision, messages = [], denied, rejections, titl
     ['Requester', requester === undefined ? 'not known' : requester.id],
     ...(act === undefined ? [] : [['Act on call', act]]),
     ...(basis === 'policy' ? [] : [['Let through by', basis]]),
+    ...processLines(decision).map(([name, text]) => [capitalised(name), oneLine(text)]),
   ];
   const findings = decision.findings.map((one, index) => ({ ...one, ...messages[index] }));
   const parts = PARTS.flatMap((part) => findingsPart(part, { ...decision, findings }, titleOf));

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Describes the links of a record for people: the record that approved it, the record that it replaces or revokes, and its actor.
+// Describes the links of a record for people: the record that approved it, the record that it replaces or revokes, its actor, and its process.
 import type { DecisionPredicate, Relation } from './predicate.ts';
+import { processLines } from './process_lines.ts';
 
-type RelationFields = Pick<DecisionPredicate, 'approval' | 'actor' | 'previous' | 'coverageGap'>;
+type RelationFields = Pick<
+  DecisionPredicate,
+  'approval' | 'actor' | 'previous' | 'coverageGap' | 'process' | 'approvalRule'
+>;
 
 const RELATIONS: Readonly<Record<Relation, string>> = {
   supersedes: 'replaces',
@@ -20,6 +24,7 @@ export function relationsOf({
   actor,
   previous,
   coverageGap,
+  ...others
 }: RelationFields): readonly [string, string][] {
   return [
     ...one('approval', approval, ({ sha256 }) => `allowed by record sha256:${sha256}`),
@@ -30,6 +35,7 @@ export function relationsOf({
       ({ relation, digest }) => `${RELATIONS[relation]} record sha256:${digest.sha256}`,
     ),
     ...one('coverage', coverageGap, ({ from, to }) => `the webhook did not answer from ${from} to ${to}`),
+    ...processLines(others),
   ];
 }
 

@@ -151,6 +151,7 @@ export function environmentOf(
     decisions: counter.decisions,
     controls: controlsIn(counter, framework),
     ...(coverageGaps.length > 0 && { coverageGaps }),
+    ...(counter.lifts.length > 0 && { lifts: counter.lifts }),
   };
 }
 

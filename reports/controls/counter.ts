@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds up decision records for the compliance report. Each group of records, such as an environment, has a counter with one tally (running
 // totals) for each control of a framework such as SOC 2. One pass over the ledger fills the counters of all groups and frameworks.
-import type { ControlAssessment } from '../html/controls/assessment.ts';
+import type { ControlAssessment, CountedLift } from '../html/controls/assessment.ts';
 import { type Case, type Cases, NO_CASES, withCase } from './cases.ts';
 import type { Framework } from './framework.ts';
+import { withLifts } from './lifts.ts';
 import type { MappedControl } from './mapping.ts';
 import { type CountedDecision, type Observation, observeRule, type RuleFacts } from './observed.ts';
 import { isEvidence, shareOf } from './share.ts';
@@ -28,10 +29,16 @@ export type RecordState = 'valid' | 'invalid' | 'revoked';
 export interface Counter {
   decisions: number;
   invalid: Cases;
+  lifts: readonly CountedLift[];
   readonly tallies: Map<MappedControl, Tally>;
 }
 
-export const emptyCounter = (): Counter => ({ decisions: 0, invalid: NO_CASES, tallies: new Map() });
+export const emptyCounter = (): Counter => ({
+  decisions: 0,
+  invalid: NO_CASES,
+  lifts: [],
+  tallies: new Map(),
+});
 
 function tallyIn({ tallies }: Counter, control: MappedControl): Tally {
   const known = tallies.get(control);
@@ -61,6 +68,7 @@ export function countRecord(
   for (const counter of counters) {
     counter.decisions++;
     if (state === 'invalid') counter.invalid = withCase(counter.invalid, record.case);
+    if (counted !== undefined) counter.lifts = withLifts(counter.lifts, counted.decision);
   }
   if (counted === undefined || !isEvidence(counted)) return;
   const observed = observer(counted);

@@ -12,6 +12,7 @@ import type { Figures } from '../html/controls/assessment.ts';
 import type { DecisionRecord } from '../ledger/recorded.ts';
 import type { KnownRules } from '../rules/known.ts';
 import { isWaived } from '../rules/waived.ts';
+import { isLiftedByRole } from './lifts.ts';
 
 /** A decision with the number of its objects of each Kubernetes kind. */
 export interface CountedDecision {
@@ -119,7 +120,8 @@ interface FindingCounts {
   readonly hasFailure: boolean;
 }
 
-function countFindings({ findings, omittedFindings = [] }: DecisionPredicate, code: string): FindingCounts {
+function countFindings(decision: DecisionPredicate, code: string): FindingCounts {
+  const { findings, omittedFindings = [] } = decision;
   const listed = findings.filter(
     ({ rule, result }) => rule === code && !(result === 'skip' && NOTICE_RULES.includes(rule)),
   );
@@ -129,7 +131,7 @@ function countFindings({ findings, omittedFindings = [] }: DecisionPredicate, co
   return {
     total,
     omitted,
-    waived: listed.filter(isWaived).length,
+    waived: isLiftedByRole({ rule: code }, decision) ? total : listed.filter(isWaived).length,
     objects: Math.max(new Set(listed.map(({ object }) => object)).size, Math.min(total, 1)),
     hasFailure: [...listed, ...omittedGroups].some(({ result }) => result === 'fail'),
   };

@@ -7,6 +7,7 @@ import { jsonText } from '../../base/escape/json.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { markdownText } from '../../base/escape/markdown.ts';
 import type { Assessment, ControlAssessment, EnvironmentAssessment } from '../html/controls/assessment.ts';
+import { liftText } from '../html/controls/assessment.ts';
 import { environmentName, missingIn, tallyOf, UNRECORDED } from '../html/controls/words.ts';
 import { countedText } from '../html/report/exemptions.ts';
 
@@ -49,7 +50,7 @@ export function controlsOscal(assessment: Assessment, now: Date): string {
 }
 
 function resultOf(assessed: EnvironmentAssessment, seed: string, time: string): object {
-  const { project, environment, decisions, controls, coverageGaps = [] } = assessed;
+  const { project, environment, decisions, controls, coverageGaps = [], lifts = [] } = assessed;
   // A finding is either satisfied or not satisfied, so a control that is not applicable has only its observation.
   const findings = controls
     .filter(({ status }) => status !== 'not applicable')
@@ -57,9 +58,11 @@ function resultOf(assessed: EnvironmentAssessment, seed: string, time: string): 
   return {
     uuid: uuidOf(seed),
     title: markdownText(environmentName(assessed)),
-    description: [tallyOf(controls), ...coverageGaps.map((gap) => `Coverage gap: ${markdownText(gap)}`)].join(
-      '. ',
-    ),
+    description: [
+      tallyOf(controls),
+      ...coverageGaps.map((gap) => `Coverage gap: ${markdownText(gap)}`),
+      ...lifts.map((lift) => markdownText(liftText(lift))),
+    ].join('. '),
     props: propsOf({ project, environment, decisions }),
     'reviewed-controls': {
       'control-selections': [

@@ -5,6 +5,7 @@
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import type { ProcessAssessment } from '../html/controls/assessment.ts';
 import { plural } from '../html/report/words.ts';
+import { isLiftedByRole } from './lifts.ts';
 import { type CountedDecision, isStopped, NOTICE_RULES } from './observed.ts';
 
 type Test = (decision: DecisionPredicate) => boolean;
@@ -63,9 +64,15 @@ const PROCESSES = new Map<string, Process>([
         (Object.values(passed).some((count) => count > 0) ||
           findings.some(({ rule }) => Object.hasOwn(passed, rule))),
       isCause: () => true,
-      hasWarnings: ({ findings, omittedFindings = [] }) =>
+      hasWarnings: ({ findings, omittedFindings = [], ...decision }) =>
         omittedFindings.length > 0 ||
-        findings.some((one) => one.waiver === undefined && !NOTICE_RULES.includes(one.rule) && !isPass(one)),
+        findings.some(
+          (one) =>
+            one.waiver === undefined &&
+            !NOTICE_RULES.includes(one.rule) &&
+            !isPass(one) &&
+            !isLiftedByRole(one, decision),
+        ),
     },
   ],
   [

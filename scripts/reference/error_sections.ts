@@ -52,7 +52,9 @@ export const ERROR_SECTIONS: readonly ErrorSection[] = [
   {
     title: 'Registries, forges, servers and clusters',
     status: 'exit code',
-    codes: matching(/^(?:(?:REFERENCE|REGISTRY|FORGE|CLUSTER)_|SERVER_(?:UNAVAILABLE|REFUSED|ANSWER)$)/),
+    codes: matching(
+      /^(?:(?:REFERENCE|REGISTRY|FORGE|PROMETHEUS|CLUSTER)_|SERVER_(?:UNAVAILABLE|REFUSED|ANSWER)$)/,
+    ),
   },
   {
     title: 'Installation and start of the server',

@@ -5,6 +5,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import { openInputWriter } from '../../attest/inputs/index.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
+import { readEvidence } from '../../engine/process/evidence.ts';
 import { vouchForLogin } from '../../project/people/login.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
@@ -150,6 +151,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     ...{ place: ledger, recording, keeper, serverKey: publicKey },
     heldSets: deliveries.heldSets,
     published: deliveries.published,
+    promotion: { source: async () => readEvidence([], { project: {}, at: now() }), env: system.env, log },
     askedBefore: (environment) => changes.askedBefore(environment),
   });
   const changes: ChangesService = openChanges({

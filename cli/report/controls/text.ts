@@ -3,6 +3,7 @@
 
 import { oneLine } from '../../../base/escape/log.ts';
 import type { Assessment, EnvironmentAssessment } from '../../../reports/html/controls/assessment.ts';
+import { liftText } from '../../../reports/html/controls/assessment.ts';
 import { environmentName, periodOf, tallyOf, UNRECORDED } from '../../../reports/html/controls/words.ts';
 import { countedText } from '../../../reports/html/report/exemptions.ts';
 import { plural } from '../../../reports/html/report/words.ts';
@@ -28,7 +29,7 @@ export function controlsText(assessment: Assessment): string {
 const COLUMNS = ['objects', 'denials', 'waivers'];
 
 function environmentLines(environment: EnvironmentAssessment): readonly string[] {
-  const { controls, decisions, coverageGaps = [] } = environment;
+  const { controls, decisions, coverageGaps = [], lifts = [] } = environment;
   const width = Math.max('control'.length, ...controls.map(({ id }) => oneLine(id).length));
   const row = (status: string, id: string, figures: readonly (string | number)[], text: string): string =>
     [
@@ -44,6 +45,7 @@ function environmentLines(environment: EnvironmentAssessment): readonly string[]
     '',
     `${oneLine(environmentName(environment))}: ${tallyOf(controls)}, from ${plural(decisions, 'decision')}`,
     ...coverageGaps.map((gap) => `  coverage gap: ${oneLine(gap)}`),
+    ...lifts.map((lift) => `  ${oneLine(liftText(lift))}`),
     row('status', 'control', COLUMNS, ''),
     ...controls.flatMap(
       ({

@@ -3,6 +3,7 @@
 // this value.
 
 import type { CountedExemption } from '../report/exemptions.ts';
+import { plural } from '../report/words.ts';
 
 export type ControlStatus = 'covered' | 'partly' | 'gap' | 'not applicable';
 
@@ -66,7 +67,22 @@ export interface EnvironmentAssessment {
   readonly controls: readonly ControlAssessment[];
   /** The times in which changes could pass without a decision or a record, in words. Absent if there are none. */
   readonly coverageGaps?: readonly string[];
+  /** The promotions and freezes that were lifted for allowed changes. Absent if there are none. */
+  readonly lifts?: readonly CountedLift[];
 }
+
+/** How often one role has lifted a promotion or a freeze. Without `role`, a break-glass has. */
+export interface CountedLift {
+  readonly what: 'freezes' | 'promotion';
+  readonly role?: string;
+  readonly count: number;
+  /** The ids of the first of these decisions. */
+  readonly decisions: readonly string[];
+}
+
+/** A count of lifts in words, such as `2 lifts of a freeze by role "release"`, with the first decisions. */
+export const liftText = ({ what, role, count, decisions }: CountedLift): string =>
+  `${plural(count, 'lift')} of ${what === 'freezes' ? 'a freeze' : 'a promotion'} by ${role === undefined ? 'break-glass' : `role ${JSON.stringify(role)}`}: ${decisions.join(', ')}${count > decisions.length ? ', …' : ''}`;
 
 /** Times are RFC 3339 in UTC, and `to` is not included. */
 export interface Assessment {

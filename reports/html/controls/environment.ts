@@ -13,6 +13,7 @@ import type {
   Figures,
   ProcessAssessment,
 } from './assessment.ts';
+import { liftText } from './assessment.ts';
 import { columns, table } from './table.ts';
 import { environmentName, evidenceText, tallyOf } from './words.ts';
 
@@ -35,7 +36,7 @@ export function environmentSection(
   index: number,
   show: ShowDecision,
 ): Html {
-  const { controls, decisions, coverageGaps = [] } = environment;
+  const { controls, decisions, coverageGaps = [], lifts = [] } = environment;
   const folds = controls.map((control, place) =>
     fold(
       html`<span><b>${control.id}</b> ${capitalised(control.title)}<small>${capitalised(control.reason)}</small></span><span class="num">${figuresLine(control)}</span>${statusMark(control.status)}`,
@@ -45,7 +46,7 @@ export function environmentSection(
   return section(
     environmentName(environment),
     `${tallyOf(controls)}, from ${plural(decisions, 'decision')}.`,
-    html`${coverageGaps.map((gap) => html`<p class="note">${mark('warn', `Coverage gap: ${gap}.`)}</p>`)}<div class="folds controls">${folds}</div>`,
+    html`${coverageGaps.map((gap) => html`<p class="note">${mark('warn', `Coverage gap: ${gap}.`)}</p>`)}${lifts.map((lift) => html`<p class="note">${liftText(lift)}</p>`)}<div class="folds controls">${folds}</div>`,
   );
 }
 

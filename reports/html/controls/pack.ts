@@ -70,10 +70,11 @@ const ABOUT = section(
   html`<p>Countersign checks changes to Kubernetes clusters against rules before they are deployed. It signs a record of each decision and adds it to a ledger, in which later changes are evident. This pack holds the records of the period, and every figure below is counted from them. You can <a href="#verify">verify the records yourself</a>, without a network.</p>`,
 );
 
-/** Whether a record is invalid or revoked, or let something through by a waiver, break-glass, an exemption or an unenforced rule. */
+/** Whether a record is invalid or revoked, or let something through by a waiver, a lift, break-glass, an exemption or an unenforced rule. */
 const isException = ({ decision, state }: PackedDecision): boolean =>
   state !== 'valid' ||
   decision.basis !== 'policy' ||
+  decision.process?.lifted !== undefined ||
   decision.findings.some(({ exemption, wouldDeny }) => exemption !== undefined || wouldDeny === true);
 
 function decisionsSection(all: readonly PackedDecision[]): Html {

@@ -5,6 +5,7 @@ import { type ImageDigest, type ImageProverOptions, openImageProver } from '../.
 import { namesUsers } from '../../../engine/approvals/index.ts';
 import type { Signer } from '../../../engine/approvals/signers.ts';
 import { attestedImages, readClaims } from '../../../engine/attestations/attested.ts';
+import type { PromotionRule } from '../../../engine/config/process.ts';
 import type { CustomKind } from '../../../engine/config/project.ts';
 import { restsOnDecision } from '../../../engine/delivery/bundle/behind.ts';
 import { type HeldSet, removalsOf } from '../../../engine/delivery/timeline/removals.ts';
@@ -20,6 +21,9 @@ import { type SetVersionOptions, withSetVersion } from '../../../engine/evaluate
 import type { Change, Decision, Evaluation } from '../../../engine/index.ts';
 import { type Document, type JsonObject, readDocuments } from '../../../engine/manifest/index.ts';
 import type { Claims } from '../../../engine/policy/input.ts';
+import type { SetImage } from '../../../engine/process/facts.ts';
+import { setImagesOf } from '../../../engine/process/images.ts';
+import type { ProcessFacts } from '../../../engine/process/state.ts';
 import { inNamespace, refuseUnrecordable, scopesOf } from '../../../engine/record/listable.ts';
 import type { SetHeading } from '../../../engine/record/listing.ts';
 import { listSet } from '../../../engine/record/set.ts';
@@ -82,6 +86,14 @@ export interface CheckFacts {
   readonly askedBefore?: ReadonlyMap<string, readonly Signer[]> | undefined;
   /** Set for `POST /v1/changes`, and for the server's second check of such a change. */
   readonly requested?: FirstCheck;
+  /** The soaks and metrics of the set's images, once the main thread has gathered them. */
+  readonly process?: ProcessFacts;
+}
+
+/** What the thread returns in place of a result if it lacks `process`. It does not wait for Prometheus, so that other checks go on. */
+export interface PromotionQuestion {
+  readonly images: readonly SetImage[];
+  readonly rule: PromotionRule;
 }
 
 /** The result of a checked set, as plain values. */
@@ -91,6 +103,8 @@ export interface CheckResult {
   readonly titles: readonly { readonly code: string; readonly title: string; readonly remedy?: string }[];
   /** If the caller builds a change bundle: the ids of the approvals and waivers that the allow depends on. */
   readonly restsOn?: readonly string[];
+  /** The files of the `applied/v1` statements that the promotion rests on. The main thread adds them. */
+  readonly evidence?: readonly Uint8Array[];
   /** For a set of version 2: what the caller must add to its objects to get the listing. `deletes` has all of them, by their ids. */
   readonly set?: { readonly heading: SetHeading; readonly deletes: readonly string[] };
   /** The change bundle to store beside the ledger. It still lacks its signed record. */
@@ -129,7 +143,7 @@ export async function checkSet(
   body: Uint8Array,
   options: CheckSetOptions,
   facts: CheckFacts,
-): Promise<CheckResult> {
+): Promise<CheckResult | PromotionQuestion> {
   const { environment, engine } = options;
   const request = withUnsentParts(parseCheckRequest(body), facts.unsent ?? []);
   const rules = withRequestedFailOn(options.rules, request);
@@ -138,6 +152,8 @@ export async function checkSet(
   // An object that the set deletes becomes a document with nothing but its name.
   const deletes = request.deletes?.map(nameOnly);
   const documents = readVerifiedSet(request, deletes, options);
+  const rule = rules.process?.promotion;
+  if (rule !== undefined && facts.process === undefined) return { images: setImagesOf(documents), rule };
   const claims = await verifyAttestations(documents, environment, facts);
   const { minor = KUBERNETES_MINOR } = environment;
   // Custom resource definitions in the set describe the other objects in it, as in `check`.
@@ -155,6 +171,7 @@ export async function checkSet(
     ...(environment.requiresApprovals || namesUsers(rules.standing?.breakGlass)
       ? { asked: requesterAndAuthorsOf(request, facts) }
       : {}),
+    ...(facts.process && { process: facts.process }),
     ...(claims === undefined ? {} : { claims }),
     ...(claims === undefined && facts.oidc.length === 0 ? {} : { trustDigest: environment.trustDigest }),
   };

@@ -10,7 +10,13 @@ import { openRegoBuiltins } from '../../../engine/toolchain/builtins.ts';
 import { openYamlReader } from '../../../engine/toolchain/yaml.ts';
 import { ALL_ERRORS } from '../../admission/packed_error.ts';
 import { WebhookError } from '../../error.ts';
-import { type CheckFacts, type CheckPolicies, type CheckResult, checkSet } from './checking.ts';
+import {
+  type CheckFacts,
+  type CheckPolicies,
+  type CheckResult,
+  checkSet,
+  type PromotionQuestion,
+} from './checking.ts';
 
 /** The data that the thread is started with. */
 export interface CheckThreadData {
@@ -34,7 +40,7 @@ let open = beginLoad();
 let policies: CheckPolicies | undefined;
 let ruleSets = new Map<string, EnvironmentRules>();
 
-serveCalls<SetToCheck, CheckResult>(
+serveCalls<SetToCheck, CheckResult | PromotionQuestion>(
   async (set) => {
     if (set.policies !== undefined) {
       policies = set.policies;
@@ -46,7 +52,7 @@ serveCalls<SetToCheck, CheckResult>(
   { errors: ALL_ERRORS },
 );
 
-function check({ body, facts }: SetToCheck): Promise<CheckResult> {
+function check({ body, facts }: SetToCheck): Promise<CheckResult | PromotionQuestion> {
   const environment = policies?.environments.get(facts.environment);
   if (policies === undefined || environment === undefined)
     throw new WebhookError('REQUEST_ENVIRONMENT', 'the environment is not there any more');

@@ -24,21 +24,25 @@ import {
   verifyCaller,
 } from './caller.ts';
 import type { CheckFacts, CheckResult } from './checking.ts';
-import type { CheckThread } from './thread.ts';
 
 /** What is stored of a result: the statement to sign, the object lists of a large set, the input for replays, and the change bundle. */
-export type Recordable = Pick<CheckResult, 'statement' | 'lists' | 'storedInput' | 'change'>;
+export type Recordable = Pick<CheckResult, 'statement' | 'lists' | 'storedInput' | 'change' | 'evidence'>;
 
 /** The work behind the endpoint: evaluating, identifying callers and recording. service.ts implements it. */
-export interface CheckService extends Pick<CheckThread, 'check'> {
+export interface CheckService {
+  /** Gathers what the promotion of a set needs, and evaluates the set. Rejects as `CheckThread.check` and `gatherPromotion` do. */
+  readonly check: (body: Uint8Array, facts: CheckFacts, leftMs: number) => Promise<CheckResult>;
   /** The callers that are accepted; undefined if the server has no environments. */
   readonly callerRules: () => CallerRules | undefined;
   /** The person, login or job behind a verified caller. */
   readonly requesterOf: (environment: string, identity: Identity) => CheckFacts['requester'];
   /** Who has asked `/v1/changes` for objects that are not released. */
   readonly askedBefore?: ((environment: string) => CheckFacts['askedBefore']) | undefined;
-  /** The files of the signed approvals and waivers with these ids. The caller puts them into its change bundle. */
-  readonly statementsBehind: (ids: readonly string[]) => readonly Uint8Array[];
+  /** The files of the signed approvals and waivers with these ids, and the `evidence` of the check. They go into its change bundle. */
+  readonly statementsBehind: (
+    ids: readonly string[],
+    evidence?: CheckResult['evidence'],
+  ) => readonly Uint8Array[];
   /** The sets in force of an environment, from which the deletes of a change are computed. Undefined if they are not known here. */
   readonly heldSets?: ((environment: string) => CheckFacts['inForce']) | undefined;
   /** The tokens that were already used. */
@@ -113,7 +117,10 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
       // `restsOn` is set if the caller builds a change bundle: the ids of the approvals and waivers whose files (`statements`) it needs.
       const { decision, titles, restsOn, set, ...evaluated } = await service.check(body, facts, leftMs);
       const statements =
-        restsOn && service.statementsBehind(restsOn).map((bytes) => Buffer.from(bytes).toString('base64'));
+        restsOn &&
+        service
+          .statementsBehind(restsOn, evaluated.evidence)
+          .map((bytes) => Buffer.from(bytes).toString('base64'));
       const record = await service.record(evaluated);
       const answer = {
         apiVersion: 'countersign.dev/v1alpha1',

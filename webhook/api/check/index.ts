@@ -8,6 +8,7 @@
 // - thread.ts passes one set at a time to checking_worker.ts and enforces the deadline. A set may take seconds, and admissions must not
 //   wait for it.
 // - checking.ts parses the body (request.ts) and its objects, verifies attestations, evaluates and creates the statement.
+// - promotion.ts gathers the soaks and metrics of the set's images, if the environment has `promotion`.
 // - service.ts appends the statement to the ledger. settings.ts builds the settings for all of this from the Project.
 //
 // The environment is in the URL and the token in a header, so that the caller is verified before a body of up to 32 MiB is read.

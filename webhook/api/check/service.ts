@@ -17,6 +17,7 @@ import { type LedgerLocation, openStoredRows } from '../../../project/ledger/loc
 import { storeInputAndRecord } from '../../recording/inputs.ts';
 import type { ServerRecorder } from '../../recording/recording.ts';
 import type { CheckService, Recordable } from './endpoint.ts';
+import { type PromotionSources, withPromotion } from './promotion.ts';
 import type { CheckServerSettings } from './settings.ts';
 import type { CheckThread } from './thread.ts';
 
@@ -30,6 +31,7 @@ interface RecordStores {
   readonly heldSets?: CheckService['heldSets'];
   readonly askedBefore?: CheckService['askedBefore'];
   readonly serverKey: CheckService['serverKey'];
+  readonly promotion: PromotionSources;
 }
 
 /** The state behind `POST /v1/check`, which outlives reloads of the Project. */
@@ -60,10 +62,10 @@ export function openCheckServer(
     ...statementsBehind(new Set(ids), published?.() ?? []).map(({ bytes }) => bytes),
   ];
   const record = async (
-    { change, ...evaluated }: Recordable,
+    { change, evidence = [], ...evaluated }: Recordable,
     records: RecordStores,
   ): Promise<SigstoreBundle> => {
-    const statements = change === undefined ? [] : statementFiles(change.restsOn, records);
+    const statements = change === undefined ? [] : [...statementFiles(change.restsOn, records), ...evidence];
     const signed = await recordAndRead(evaluated, records);
     // `change` is a change bundle that lacks only its record. It is stored beside the ledger, where the webhook finds it.
     if (change !== undefined) await keepChange(signedChange(change, signed, statements), records.place);
@@ -76,11 +78,11 @@ export function openCheckServer(
     },
     settings: () => current,
     service: (records) => ({
-      check: thread.check,
+      check: withPromotion(thread, records.promotion),
       callerRules: () => current?.callerRules,
       requesterOf: (environment, identity) => current?.requesterOf(environment, identity),
       askedBefore: records.askedBefore,
-      statementsBehind: (ids) => statementFiles(ids, records),
+      statementsBehind: (ids, evidence = []) => [...statementFiles(ids, records), ...evidence],
       uses,
       serverKey: records.serverKey,
       heldSets: records.heldSets,
@@ -100,7 +102,7 @@ export function openCheckServer(
  */
 export async function recordAndRead(
   { statement, lists, storedInput }: Recordable,
-  { place, recording, keeper }: Omit<RecordStores, 'serverKey'>,
+  { place, recording, keeper }: Omit<RecordStores, 'serverKey' | 'promotion'>,
 ): Promise<SigstoreBundle> {
   // The record of a large set holds only the digests of its lists of objects and images, so the lists are stored first.
   if (lists.length > 0) await storeLists(place.state, lists);

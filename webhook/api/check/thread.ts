@@ -5,8 +5,10 @@ import { openThread, type Thread } from '../../../base/threads/thread.ts';
 import { workerFile } from '../../../base/threads/worker.ts';
 import { ALL_ERRORS } from '../../admission/packed_error.ts';
 import { WebhookError } from '../../error.ts';
-import type { CheckFacts, CheckPolicies, CheckResult } from './checking.ts';
+import type { CheckFacts, CheckPolicies, CheckResult, PromotionQuestion } from './checking.ts';
 import type { CheckThreadData, SetToCheck } from './checking_worker.ts';
+
+type Answer = CheckResult | PromotionQuestion;
 
 /** Checks one set at a time in a separate thread, so that admissions never wait for a set. */
 export interface CheckThread {
@@ -16,7 +18,7 @@ export interface CheckThread {
    * Checks a set when the thread is free.
    * Rejects with the errors of `checkSet`, and with {WebhookError} NOT_READY | DEADLINE | INTERNAL (the thread ended)
    */
-  readonly check: (body: Uint8Array, facts: CheckFacts, leftMs: number) => Promise<CheckResult>;
+  readonly check: (body: Uint8Array, facts: CheckFacts, leftMs: number) => Promise<Answer>;
   /** Ends the thread. Waiting and later sets are rejected. */
   close(): Promise<void>;
 }
@@ -29,7 +31,7 @@ const LARGE_BYTES = 4 * 1024 * 1024;
 interface QueuedCheck {
   readonly body: Uint8Array<ArrayBuffer>;
   readonly facts: CheckFacts;
-  readonly resolve: (evaluated: CheckResult) => void;
+  readonly resolve: (evaluated: Answer) => void;
   readonly reject: (error: unknown) => void;
   readonly timer: NodeJS.Timeout;
 }
@@ -40,7 +42,7 @@ export function openCheckThread(data: CheckThreadData): CheckThread {
 }
 
 class CheckQueue implements CheckThread {
-  readonly #thread: Thread<SetToCheck, CheckResult>;
+  readonly #thread: Thread<SetToCheck, Answer>;
   readonly #waiting: QueuedCheck[] = [];
   #running: QueuedCheck | undefined;
   #policies: CheckPolicies | undefined;
@@ -49,7 +51,7 @@ class CheckQueue implements CheckThread {
   #isClosed = false;
 
   constructor(data: CheckThreadData) {
-    this.#thread = openThread<SetToCheck, CheckResult>({
+    this.#thread = openThread<SetToCheck, Answer>({
       file: workerFile('checking_worker.ts', import.meta.url),
       data,
       heapMib: HEAP_MIB,
