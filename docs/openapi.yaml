@@ -528,6 +528,61 @@ paths:
                 type: string
         default:
           $ref: '#/components/responses/Refused'
+  /v1/reports/figures:
+    get:
+      operationId: getFigures
+      summary: Changes, time to production, wait for approval, rollbacks, exceptions and drift, by team and by week
+      description: Only statements that a trusted key has signed count, and only those of environments that the caller may see. With `table`, the response is that table as CSV, which is refused with 503 while `incomplete` has an entry.
+      parameters:
+        - name: environment
+          in: query
+          description: Only this environment. The default is those of the tiers `production` and `other`.
+          schema:
+            type: string
+        - name: team
+          in: query
+          description: Only this team. `(none)` selects the changes without one.
+          schema:
+            type: string
+        - name: weeks
+          in: query
+          description: The number of weeks, including the current one.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 53
+            default: 12
+        - name: table
+          in: query
+          description: The table to return as CSV.
+          schema:
+            enum:
+              - changes
+              - production
+              - approval
+              - rollbacks
+              - exceptions
+              - drift
+              - teams
+        - name: format
+          in: query
+          description: '`csv` requires `table`.'
+          schema:
+            enum:
+              - json
+              - csv
+      responses:
+        '200':
+          description: The figures, or one of their tables.
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Figures'
+            text/csv:
+              schema:
+                type: string
+        default:
+          $ref: '#/components/responses/Refused'
   /v1/reports/history:
     get:
       operationId: getHistory
@@ -1159,6 +1214,113 @@ components:
         dsseEnvelope:
           type: object
           description: The statement and its signature.
+    Figures:
+      type: object
+      additionalProperties: false
+      required:
+        - time
+        - incomplete
+        - environments
+        - total
+        - weeks
+        - teams
+      properties:
+        time:
+          type: string
+          format: date-time
+        incomplete:
+          type: array
+          items:
+            type: string
+          description: Why the figures may be too low. Empty if the whole ledger was read.
+        environments:
+          type: array
+          items:
+            type: string
+          description: The environments that are counted.
+        total:
+          $ref: '#/components/schemas/FigureValues'
+        weeks:
+          $ref: '#/components/schemas/FigureWeeks'
+        teams:
+          description: The most changes first. The entry without a name has the changes that belong to no team.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required:
+              - total
+              - weeks
+            properties:
+              name:
+                type: string
+              total:
+                $ref: '#/components/schemas/FigureValues'
+              weeks:
+                $ref: '#/components/schemas/FigureWeeks'
+    FigureWeeks:
+      description: The oldest first; the last one is still running.
+      type: array
+      items:
+        $ref: '#/components/schemas/FigureValues'
+        required:
+          - from
+    FigureValues:
+      description: A median or a share of nothing is absent.
+      type: object
+      additionalProperties: false
+      required:
+        - changes
+        - rollbacks
+        - promoted
+        - approved
+        - waivers
+        - breakGlass
+        - lifts
+        - drift
+        - withoutRecord
+        - unverified
+      properties:
+        from:
+          type: string
+          format: date
+          description: The Monday of a week in UTC.
+        changes:
+          type: integer
+          description: Deployments and rollbacks.
+        rollbacks:
+          type: integer
+        rollbackShare:
+          type: number
+          minimum: 0
+          maximum: 1
+        promoted:
+          type: integer
+          description: The changes with a new image that an earlier environment had.
+        secondsToProduction:
+          type: integer
+          description: The median for these changes.
+        approved:
+          type: integer
+          description: The changes that waited for approval.
+        secondsToApproval:
+          type: integer
+          description: The median for these changes.
+        waivers:
+          type: integer
+        breakGlass:
+          type: integer
+        lifts:
+          type: integer
+        drift:
+          type: integer
+          description: The objects that began to drift.
+        withoutRecord:
+          type: integer
+          description: The changes whose record the ledger lacks. Their times and exceptions are unknown.
+        unverified:
+          type: integer
+          description: The statements that are left out, because no trusted key has signed them.
     History:
       type: object
       additionalProperties: false
@@ -1480,6 +1642,11 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/SummaryEnvironment'
+        ways:
+          description: The way of each application, by name. Only a Project with a promotion or with teams has this field.
+          type: array
+          items:
+            $ref: '#/components/schemas/SummaryWay'
         trend:
           $ref: '#/components/schemas/SummaryTrend'
         exceptions:
@@ -1615,6 +1782,106 @@ components:
               items:
                 $ref: '#/components/schemas/CoverageGap'
               description: Those of the last seven days.
+        freezes:
+          description: Absent if the environment declares no freeze.
+          type: object
+          additionalProperties: false
+          required:
+            - current
+          properties:
+            current:
+              type: array
+              items:
+                $ref: '#/components/schemas/SummaryFreeze'
+            until:
+              type: string
+              format: date-time
+              description: 'While frozen: when changes may start again. Absent if that has no date.'
+            next:
+              $ref: '#/components/schemas/SummaryFreeze'
+    SummaryFreeze:
+      type: object
+      additionalProperties: false
+      required:
+        - reason
+        - start
+      properties:
+        reason:
+          type: string
+        start:
+          type: string
+          format: date-time
+        end:
+          type: string
+          format: date-time
+          description: Absent if the freeze lasts until it is removed.
+    SummaryWay:
+      type: object
+      additionalProperties: false
+      required:
+        - application
+        - steps
+      properties:
+        team:
+          type: string
+        application:
+          type: string
+        steps:
+          description: Each environment comes after those that it promotes from.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required:
+              - environment
+            properties:
+              environment:
+                type: string
+              cluster:
+                type: string
+                description: Set if another server serves the environment. Only its last known statements tell about it.
+              runs:
+                type: object
+                additionalProperties: false
+                required:
+                  - name
+                  - set
+                properties:
+                  name:
+                    type: string
+                  set:
+                    type: string
+              next:
+                description: The version that waits here, or else the one that runs in the earlier environment. Absent if none of its images is new.
+                type: object
+                additionalProperties: false
+                required:
+                  - name
+                  - set
+                  - soak
+                properties:
+                  name:
+                    type: string
+                  set:
+                    type: string
+                  soak:
+                    enum:
+                      - finished
+                      - running
+                      - missing
+                      - interrupted
+                      - replaced
+                      - revoked
+                      - unknown
+                      - no-digest
+                    description: The state of its least advanced image.
+                  environment:
+                    type: string
+                    description: The earlier environment that this state is about.
+                  soakedAt:
+                    type: string
+                    format: date-time
+                    description: When a running soak will be finished.
     SummaryChange:
       type: object
       additionalProperties: false
@@ -1669,22 +1936,39 @@ components:
         needs:
           type: array
           items:
-            type: object
-            additionalProperties: false
-            required:
-              - role
-              - missing
-              - people
-            properties:
-              role:
-                type: string
-              missing:
-                type: integer
-              people:
-                type: array
-                items:
-                  type: string
-                description: The people who can approve in this role.
+            $ref: '#/components/schemas/SummaryRole'
+          description: The required roles that lack approvals.
+        waitsFor:
+          type: array
+          items:
+            type: string
+          description: The rules of the process that hold it back, such as `process.soak`.
+        notBefore:
+          type: string
+          format: date-time
+          description: From when it can pass without a lift.
+        lifters:
+          type: array
+          items:
+            $ref: '#/components/schemas/SummaryRole'
+          description: The roles that can lift these rules.
+    SummaryRole:
+      type: object
+      additionalProperties: false
+      required:
+        - role
+        - missing
+        - people
+      properties:
+        role:
+          type: string
+        missing:
+          type: integer
+        people:
+          type: array
+          items:
+            type: string
+          description: The people who can approve in this role.
     SummaryTrend:
       type: object
       additionalProperties: false

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Orders environments by their tier, from development to production.
+// Orders environments from development to production, by their tier and their promotion.
 import type { Environment } from '../engine/config/sections.ts';
 
 type Tier = Environment['tier'];
@@ -24,6 +24,27 @@ export const tierOf = (name: string, declared: DeclaredTiers): Tier =>
 /** A number that is highest for production. */
 export const rankOf = (name: string, declared: DeclaredTiers): number =>
   TIERS.indexOf(tierOf(name, declared));
+
+/** Returns the function that gives an environment's place on the way: that of its tier, but after all that it promotes from. */
+export function orderOf(
+  declared: readonly Pick<Environment, 'name' | 'tier' | 'promotion'>[],
+): (name: string) => number {
+  const byName = new Map(declared.map((one) => [one.name, one]));
+  const known = new Map<string, number>();
+  // A loaded Project has no cycle. A small step keeps an environment before the next tier.
+  function placeOf(name: string): number {
+    const own = byName.get(name);
+    const place =
+      known.get(name) ??
+      Math.max(
+        rankOf(name, own ? [own] : []),
+        ...(own?.promotion?.from ?? []).map((one) => placeOf(one) + 0.001),
+      );
+    known.set(name, place);
+    return place;
+  }
+  return placeOf;
+}
 
 /** Whether the Project says that an environment comes before production. The tier `other` may serve customers, so it does not. */
 export const isBeforeProduction = (name: string | undefined, declared: DeclaredTiers): boolean =>

@@ -17,7 +17,7 @@ export const readSummary = (
   environment: string | undefined,
 ): Promise<OverviewWithOrganisation> =>
   withSite(sources, environment, (site, scope) =>
-    openOverviews(site).summary({ scope, isAdministrator: true, now: site.host.now() }),
+    openOverviews(site).summary({ scope, visible: 'all', isAdministrator: true, now: site.host.now() }),
   );
 
 /** The state at a time in the past. Rejects with {EngineError} ENVIRONMENT_UNKNOWN */

@@ -9,6 +9,18 @@ const LABEL = 11;
 export type Entry = readonly [label: string, text: string, colour?: number];
 export type Block = readonly [heading: string, entries: readonly Entry[]];
 
+/** The rows of the first few items of a list, and how many are left. */
+export const someOf = <Item>(
+  items: readonly Item[],
+  entries: (item: Item) => readonly Entry[],
+  most = 5,
+): readonly Entry[] => [
+  ...items.slice(0, most).flatMap(entries),
+  ...(items.length > most
+    ? [['', `… and ${items.length - most} more; --format json lists all`] as const]
+    : []),
+];
+
 export function blocksText(blocks: readonly Block[], paint: Paint): string {
   const linesOf = ([label, text, colour = DIM]: Entry): readonly string[] =>
     wrap(text, LABEL + 2, 2).map((line, index) =>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `countersign status`: the overview of the web UI in a terminal. It reads the ledger itself (local.ts) or calls a server (server.ts).
-// text.ts prints the state now, and history.ts an earlier one; both use blocks.ts and drift.ts.
+// text.ts prints the state now, and history.ts an earlier one; both use blocks.ts and drift.ts. process.ts prints ways and freezes.
 
 import { jsonText } from '../../base/escape/json.ts';
 import { type Args, type Command, excluding } from '../args.ts';

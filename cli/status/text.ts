@@ -7,26 +7,43 @@ import type {
   OverviewWithOrganisation,
   OwnerRow,
 } from '../../reports/summary/summary.ts';
-import { approversText, needsText, renewalsText, rulesText } from '../../reports/summary/words.ts';
+import {
+  approversText,
+  namesText,
+  needsText,
+  outlookText,
+  renewalsText,
+  rulesText,
+} from '../../reports/summary/words.ts';
 import { DIM, GREEN, type Paint, RED, YELLOW } from '../output/text/paint.ts';
-import { type Block, blocksText, type Entry } from './blocks.ts';
+import { type Block, blocksText, type Entry, someOf } from './blocks.ts';
 import { driftEntries, gapEntries } from './drift.ts';
+import { freezeBlocks, wayBlocks } from './process.ts';
 
 const COLOURS = { good: GREEN, waiting: YELLOW, warning: YELLOW, failing: RED, unknown: DIM } as const;
-const [MOST_ROWS, MOST_RUNNING] = [5, 12];
+const [MOST_BUSY, MOST_RUNNING, MOST_ATTENTION] = [5, 12, 15];
+/** With more environments, the text is shortened. Without ways, the blocks of the environments are all that shows what runs. */
+const MOST_ENVIRONMENTS = { withWays: 20, without: 256 } as const;
 
 /** @param hasServer whether the Project names a server, to which `deploy` sends changes */
 export function statusText(summary: OverviewWithOrganisation, paint: Paint, hasServer: boolean): string {
-  const { headline, attention, environments, health } = summary;
+  const { headline, attention, environments, ways, health } = summary;
+  const isLarge = environments.length > MOST_ENVIRONMENTS[ways === undefined ? 'without' : 'withWays'];
   const blocks: readonly Block[] = [
     [
       headline,
       [
-        ...attention.map(({ state, text }): Entry => [state, text, COLOURS[state]]),
+        ...someOf(
+          attention,
+          ({ state, text }) => [[state, text, COLOURS[state]]],
+          isLarge ? MOST_ATTENTION : Infinity,
+        ),
         ...firstSteps(summary, hasServer),
       ],
     ],
-    ...environments.map((one): Block => [one.name, environmentEntries(one, summary)]),
+    ...wayBlocks(summary),
+    ...freezeBlocks(summary),
+    ...environmentBlocks(summary, isLarge),
     ...denialsOf(summary),
     ...exceptionsOf(summary),
     [
@@ -57,13 +74,39 @@ function firstSteps(
   ];
 }
 
-/** The first few of a list, and how many are left. */
-const someOf = <Item>(items: readonly Item[], entry: (item: Item) => Entry): readonly Entry[] => [
-  ...items.slice(0, MOST_ROWS).map(entry),
-  ...(items.length > MOST_ROWS
-    ? [['', `… and ${items.length - MOST_ROWS} more; --format json lists all`] as const]
-    : []),
-];
+/** A row for each of the first few items. */
+const rowsOf = <Item>(items: readonly Item[], entry: (item: Item) => Entry): readonly Entry[] =>
+  someOf(items, (item) => [entry(item)]);
+
+/** One block for each environment. Of very many, only some in which something waits or is wrong get one, the last environments first. */
+function environmentBlocks(summary: OverviewWithOrganisation, isLarge: boolean): readonly Block[] {
+  const { environments } = summary;
+  const blockOf = (one: EnvironmentState): Block => [one.name, environmentEntries(one, summary)];
+  if (!isLarge) return environments.map(blockOf);
+  const busy = environments.filter(
+    ({ changes, drift }) =>
+      changes === undefined ||
+      drift?.state === 'differs' ||
+      [changes.waiting, changes.blocked ?? [], changes.unapplied ?? []].some((list) => list.length > 0),
+  );
+  const shown = busy.toReversed().slice(0, MOST_BUSY);
+  const others = busy
+    .slice(0, -MOST_BUSY)
+    .toReversed()
+    .map(({ name }) => name);
+  return [
+    ...shown.map(blockOf),
+    [
+      `${environments.length - shown.length} ${shown.length === 0 ? '' : 'more '}environments`,
+      [
+        ...(others.length === 0
+          ? []
+          : [['open', `something waits or is wrong in ${namesText(others, 'and')}`, YELLOW] as const]),
+        ['details', 'countersign status --env NAME, or --format json for all'],
+      ],
+    ],
+  ];
+}
 
 const between = (earlier: string, later: string): string =>
   durationText(Date.parse(later) - Date.parse(earlier));
@@ -80,9 +123,9 @@ function environmentEntries(
     .slice(0, MOST_RUNNING)
     .map(({ name, stage }) => (stage === 'admitted' ? `${name} (admitted, not confirmed)` : name));
   const more = running.length > names.length ? ` and ${running.length - names.length} more` : '';
-  const waits = someOf(waiting, (change) => [
+  const waits = rowsOf(waiting, (change) => [
     'waits',
-    `${change.name} has waited ${between(change.since, time)} for ${needsText(change)}`,
+    `${change.name} has waited ${between(change.since, time)} for ${needsText(change)}${outlookText(change)}`,
     YELLOW,
   ]);
   return [
@@ -95,8 +138,8 @@ function environmentEntries(
         : `${last.name}, by ${approversText(last) || 'the rules'}, ${between(last.time, time)} ago${last.stage === 'rolled-back' ? '; it was rolled back' : ''}`,
     ],
     ...(waits.length > 0 ? waits : [['waits', none('nothing')] as const]),
-    ...someOf(blocked, ({ name, note }) => ['blocked', `${name}: ${note}`, YELLOW]),
-    ...someOf(unapplied, ({ name, note }) => ['released', `${name}: ${note}`, YELLOW]),
+    ...rowsOf(blocked, ({ name, note }) => ['blocked', `${name}: ${note}`, YELLOW]),
+    ...rowsOf(unapplied, ({ name, note }) => ['released', `${name}: ${note}`, YELLOW]),
     ['runs', `${names.join(', ')}${more}` || none('no checked change is known to run')],
     ['denied', denied === 0 ? none('nothing in 7 days') : `${denied} in 7 days`],
     ...(drift?.clusters === undefined
@@ -116,7 +159,7 @@ function denialsOf({ hasDecisions, trend, organisation }: OverviewWithOrganisati
     denying(organisation.projects).length > 0
       ? (['project', organisation.projects] as const)
       : (['team', organisation.teams] as const);
-  const most = someOf(denying(owners), ({ name, denied, rule }) => [
+  const most = rowsOf(denying(owners), ({ name, denied, rule }) => [
     label,
     `${name}: ${plural(denied, 'denial')}${rule === undefined ? '' : `, ${rule.denied} by ${rule.id}`}`,
   ]);
@@ -155,5 +198,5 @@ function exceptionsOf({ exceptions, time }: OverviewWithOrganisation): readonly 
   };
   return exceptions.length === 0
     ? []
-    : [[plural(exceptions.length, 'open exception'), someOf(exceptions, entry)]];
+    : [[plural(exceptions.length, 'open exception'), rowsOf(exceptions, entry)]];
 }

@@ -39,6 +39,8 @@ const state = oneOf('good', 'warning', 'failing', 'unknown');
 
 const stalled = optional(list(object({ ...change, since: time, note: text })));
 
+const roles = list(object({ role: text, missing: count, people: texts }));
+
 const changes = object({
   blocked: stalled,
   unapplied: stalled,
@@ -51,7 +53,14 @@ const changes = object({
     }),
   ),
   waiting: list(
-    object({ ...change, since: time, needs: list(object({ role: text, missing: count, people: texts })) }),
+    object({
+      ...change,
+      since: time,
+      needs: roles,
+      waitsFor: optional(texts),
+      notBefore: optional(time),
+      lifters: optional(roles),
+    }),
   ),
 });
 
@@ -109,6 +118,25 @@ const clusterDrift = object({
 });
 const gaps = list(object({ from: time, to: optional(time), text, result: compared, afterwards: text }));
 
+const freeze = object({ reason: text, start: time, end: optional(time) });
+const freezes = object({ current: list(freeze), until: optional(time), next: optional(freeze) });
+
+const version = { name: text, set: text };
+const soak = oneOf(
+  'finished',
+  'running',
+  'missing',
+  'interrupted',
+  'replaced',
+  'revoked',
+  'unknown',
+  'no-digest',
+);
+const step = object({
+  ...{ environment: text, cluster: optional(text), runs: optional(object(version)) },
+  next: optional(object({ ...version, soak, environment: optional(text), soakedAt: optional(time) })),
+});
+
 const summary = object({
   time,
   headline: text,
@@ -120,11 +148,13 @@ const summary = object({
       name: text,
       denied: count,
       changes: optional(changes),
+      freezes: optional(freezes),
       drift: optional(
         object({ state: compared, text, clusters: optional(list(clusterDrift)), gaps: optional(gaps) }),
       ),
     }),
   ),
+  ways: optional(list(object({ team: optional(text), application: text, steps: list(step) }))),
   trend: object({
     unit: oneOf('day', 'week'),
     finding: text,

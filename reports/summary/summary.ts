@@ -3,6 +3,7 @@
 // ui/overview/openapi.yaml describes each field. Times are RFC 3339, and days are dates in UTC.
 
 import type { ClusterDrift, DriftState, GapState } from './drift.ts';
+import type { FreezeState, Way } from './process.ts';
 
 /** One thing that somebody should look at. */
 export interface Attention {
@@ -22,15 +23,22 @@ export interface NamedChange {
   readonly team?: string;
 }
 
-/** A change that waits for approvals. `since` is the time of its first check. */
+/** A role that lacks approvals, and the people who can give them. */
+export interface MissingApprovals {
+  readonly role: string;
+  readonly missing: number;
+  readonly people: readonly string[];
+}
+
+/** A change that waits for approvals, a soak, a metric or the end of a freeze. `since` is the time of its first check. */
 export interface WaitingChange extends NamedChange {
   readonly since: string;
-  /** The roles that still lack approvals, and the people who can give them. */
-  readonly needs: readonly {
-    readonly role: string;
-    readonly missing: number;
-    readonly people: readonly string[];
-  }[];
+  /** The required roles that still lack approvals. */
+  readonly needs: readonly MissingApprovals[];
+  /** The rules of the process that hold it back, from when it can pass, and the roles that can lift them. Absent if there are none. */
+  readonly waitsFor?: readonly string[];
+  readonly notBefore?: string;
+  readonly lifters?: readonly MissingApprovals[];
 }
 
 /** A change that goes no further until somebody acts. */
@@ -70,6 +78,8 @@ export interface EnvironmentState {
   readonly changes?: EnvironmentChanges;
   /** Whether the cluster runs the approved objects. Only a protected environment has the lists. Others lack the field without a cluster. */
   readonly drift?: DriftState & Partial<SignedDrift>;
+  /** Absent if the environment declares no freeze. Older servers omit this field. */
+  readonly freezes?: FreezeState;
 }
 
 /** The decisions of one day or week. `from` and `to` are both included. */
@@ -166,6 +176,8 @@ export interface Overview {
   readonly incomplete: readonly string[];
   readonly hasDecisions: boolean;
   readonly environments: readonly EnvironmentState[];
+  /** Only for a Project with a promotion or with teams. Older servers omit this field. */
+  readonly ways?: readonly Way[];
   readonly trend: Trend;
   /** The oldest first. */
   readonly exceptions: readonly OpenException[];

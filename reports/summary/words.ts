@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Phrases about the summary of all environments that the web UI and `countersign status` share.
-import type { ApprovedChange, OpenException, WaitingChange } from './summary.ts';
+import { FREEZE_RULE, METRIC_RULE, SOAK_RULE } from '../../engine/process/rules.ts';
+import { minuteText } from './process.ts';
+import type { ApprovedChange, MissingApprovals, OpenException, WaitingChange } from './summary.ts';
 
 const MOST_NAMES = 4;
 
@@ -13,16 +15,42 @@ export function namesText(names: readonly string[], last: 'and' | 'or'): string 
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter((part) => part !== '').join(` ${last} `);
 }
 
-/** The approvals that a change lacks, such as `bob or carol (security)`. */
-export const needsText = ({ needs }: WaitingChange): string =>
-  needs
-    .map(({ role, missing, people }) => {
-      if (people.length < missing)
-        return `${missing} more in the role ${role}, which too few people can give`;
-      if (people.length === missing) return `${namesText(people, 'and')} (${role})`;
-      return `${missing === 1 ? '' : `${missing} of `}${namesText(people, 'or')} (${role})`;
-    })
-    .join(', and ') || 'approvals that cannot be counted now';
+function roleText({ role, missing, people }: MissingApprovals): string {
+  if (people.length < missing) return `${missing} more in the role ${role}, which too few people can give`;
+  if (people.length === missing) return `${namesText(people, 'and')} (${role})`;
+  return `${missing === 1 ? '' : `${missing} of `}${namesText(people, 'or')} (${role})`;
+}
+
+const AWAITED: Readonly<Record<string, string>> = {
+  [SOAK_RULE]: 'its soak',
+  [METRIC_RULE]: 'its metrics',
+  [FREEZE_RULE]: 'the end of a freeze',
+};
+
+/** Everything that a change waits for, such as `bob or carol (security), and its soak`. */
+export const needsText = ({ needs, waitsFor = [] }: WaitingChange): string =>
+  [
+    ...needs.map(roleText),
+    ...(waitsFor.length === 0
+      ? []
+      : [
+          namesText(
+            waitsFor.map((rule) => AWAITED[rule] ?? rule),
+            'and',
+          ),
+        ]),
+  ].join(', and ') || 'approvals that cannot be counted now';
+
+/** From when a change can pass, and who can let it pass earlier. Empty for a change that waits only for approvals. */
+export const outlookText = ({ notBefore, lifters = [] }: WaitingChange): string =>
+  [
+    ...(notBefore === undefined ? [] : [`; not before ${minuteText(notBefore)}`]),
+    ...(lifters.length === 0 ? [] : [`; a lift needs ${lifters.map(roleText).join(', or ')}`]),
+  ].join('');
+
+/** Whether a change waits for people. Any other waiting change has all its approvals. */
+export const lacksApproval = ({ needs, waitsFor = [] }: WaitingChange): boolean =>
+  needs.length > 0 || waitsFor.length === 0;
 
 /** The people who approved a change; empty if the rules alone allowed it. */
 export const approversText = ({ approvers }: ApprovedChange): string =>

@@ -2,7 +2,7 @@
 //
 // The web UI and the HTML reports in a real browser:
 //   npm run suite -- browser                 everything
-//   npm run suite -- browser site demo       some parts: files, site, fresh, demo
+//   npm run suite -- browser site demo       some parts: files, site, fresh, demo, organisation
 // Prints one line for each check and ends with "N passed, N failed". Exit code 0, 1, or 77 without Chromium. The pictures of all pages
 // are in test/browser/.build: look at them after a change of the style.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -14,6 +14,7 @@ import { chromiumPath } from './chromium.ts';
 import { checkFiles } from './files.ts';
 import { checkDemo } from './site/demo.ts';
 import { checkFresh } from './site/fresh.ts';
+import { checkOrganisation } from './site/organisation.ts';
 import { checkSite } from './site/site.ts';
 
 /** Each part gets an empty folder. */
@@ -22,10 +23,11 @@ const PARTS: Readonly<Record<string, (browser: Browser, tally: Tally, folder: st
   site: checkSite,
   fresh: checkFresh,
   demo: checkDemo,
+  organisation: checkOrganisation,
 };
 
 /** The lanes run at the same time, and the parts of a lane one after the other. */
-const LANES = [['files', 'fresh', 'demo'], ['site']];
+const LANES = [['files', 'fresh', 'demo', 'organisation'], ['site']];
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 

@@ -42,6 +42,7 @@ export function overviewRequestOf(site: Site, { visitor, query }: Visit, isHurri
   const { isAdministrator, person } = visitor;
   return {
     scope: narrowed(visitor.scope, environment),
+    visible: visitor.scope,
     isAdministrator,
     person,
     now,

@@ -6,7 +6,6 @@ import type { LedgerRow } from '../../attest/ledger/reading/rows.ts';
 import { at, listAt, textAt } from '../../base/json/fields.ts';
 import { parseJson } from '../../base/json/parse.ts';
 import { APPROVAL_RULE } from '../../engine/approvals/approval.ts';
-import { isProcessRule } from '../../engine/process/rules.ts';
 import { isSignedBy } from '../../project/ledger/timeline.ts';
 import type { CheckMilestone, IndexedRecord, Milestone, SignedMilestones } from '../site/index.ts';
 
@@ -78,9 +77,8 @@ function checkIn(record: IndexedRecord, predicate: unknown, environment: string)
   const used = {
     waivers: basis === 'waiver' || signedIn(predicate, 'skip').length > 0,
     breakGlass: basis === 'break-glass',
-    lifts: listAt(predicate, 'findings').some(
-      (one) => isProcessRule(textAt(one, 'rule') ?? '') && at(one, 'result') === 'warn',
-    ),
+    // A break-glass lifts too, and counts as itself.
+    lifts: listAt(predicate, 'process', 'lifted').some((one) => at(one, 'breakGlass') === undefined),
   };
   return [
     {

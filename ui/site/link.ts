@@ -4,6 +4,7 @@
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
 import type { ChangeSummary, SetContent } from '../../engine/delivery/request/view.ts';
+import type { PromotionEvidence } from '../../engine/process/facts.ts';
 import type { SignList } from '../../reports/packs/sealed.ts';
 
 /** The state of one part of the server, such as the webhook or the ledger. */
@@ -49,6 +50,8 @@ export interface ServerLink {
   requests(): Promise<readonly ChangeSummary[]>;
   /** The listing and the objects of a requested change. */
   requestContent(environment: string, set: string): Promise<RequestContent | undefined>;
+  /** The last known evidence for promotions, from this cluster and from others. Absent: the web UI reads this ledger's. */
+  evidence?(): Promise<PromotionEvidence>;
   /** The public keys (SPKI DER) that sign this server's records. */
   recordKeys(): Promise<readonly Uint8Array[]>;
   /** Signs the list of a report's files with the key for records, and adds it to the ledger. Rejects with {AttestError} KEY_… | LEDGER_… */

@@ -11,7 +11,7 @@ import type { Reader } from './reader.ts';
 
 /** A crawl that misses one of these has examined too little. */
 const KINDS = [
-  ...['', '/organisation', '/exceptions', '/decisions', '/decisions/*'],
+  ...['', '/figures', '/organisation', '/exceptions', '/decisions', '/decisions/*'],
   ...['/deployments', '/deployments/*', '/changes/*'],
   ...['/approvals', '/approvals/*/waivers/*', '/approvals/*/statements/*'],
   ...[

@@ -2,10 +2,10 @@
 // Computes the figures about delivery for one visitor: it chooses the environments, and adds up their occurrences by team and by week.
 import { DAY_MS } from '../../../base/units.ts';
 import { isProtected } from '../../../engine/config/delivery.ts';
-import { environmentAnywhere, teamOf } from '../../../engine/config/environments.ts';
+import { allEnvironments, environmentAnywhere, teamOf } from '../../../engine/config/environments.ts';
 import type { Project } from '../../../engine/config/project.ts';
 import type { Figures, FigureValues, PeriodFigures } from '../../../reports/summary/figures.ts';
-import { isBeforeProduction, rankOf } from '../../../reports/tiers.ts';
+import { isBeforeProduction, orderOf } from '../../../reports/tiers.ts';
 import { followKeys } from '../../changes/index.ts';
 import { dateOf, dayOf, field, mondayOf, visibleEnvironments } from '../../records/index.ts';
 import { type Milestone, NO_OWNER, type Scope, type Site } from '../../site/index.ts';
@@ -86,13 +86,13 @@ async function surroundingsOf(
   for (const name of new Set(approved.map(({ environment }) => environment)))
     for (const one of (await people.gathered(name)).signed)
       if (one.kind === 'approval') times.set(one.id, Date.parse(one.statement.predicate.time));
-  const rank = (name: string): number => rankOf(name, declared(project, name));
+  const order = orderOf(project ? allEnvironments(project) : []);
   return {
     isProtected: (name) => declared(project, name).some(isProtected),
     // Teams share images, such as that of a database, so another team's environment is on nobody else's way.
     isBefore: (earlier, name) =>
       declared(project, name).some(({ promotion }) => promotion?.from.includes(earlier)) ||
-      (teamOf({ name: earlier }) === teamOf({ name }) && rank(earlier) < rank(name)),
+      (teamOf({ name: earlier }) === teamOf({ name }) && order(earlier) < order(name)),
     approvedAt: (id) => times.get(id),
   };
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `/ui`, the first page of the web UI: the problems that need attention, then applications, health, exceptions, trend and teams.
+// `/ui`, the first page of the web UI: the problems that need attention, then applications, freezes, health, exceptions, trend and teams.
 // A part that needs nobody takes one line.
 import {
   barsPart,
@@ -26,6 +26,7 @@ import { ownersTable } from '../tables/organisation.ts';
 import { healthTable, trendTable } from '../tables/overview.ts';
 import { applicationsPart } from './applications.ts';
 import { exceptionsText, noExceptionsPart } from './exceptions.ts';
+import { freezesPart } from './freezes.ts';
 import { deniedText, healthText } from './organisation.ts';
 import { morePart, narrowedPart, sheetPart, viewsPart } from './parts.ts';
 
@@ -42,7 +43,8 @@ export async function overviewPage(site: Site, summaries: Overviews, visit: Visi
       lead: leadOf(overview),
       below: [attentionPart(overview), viewsPart('overview', request)],
     }),
-    applicationsPart(overview, request, visit.query),
+    applicationsPart(overview, request, visit.query, site.found()?.project),
+    freezesPart(overview),
     healthPart(overview, request),
     exceptionsPart(overview, request),
     trendPart(overview, request, site.found()?.project.server !== undefined),
@@ -54,8 +56,10 @@ export async function overviewPage(site: Site, summaries: Overviews, visit: Visi
 const linePart = ({ state, text, href }: Attention): Html =>
   mark(MARKS[state], html`<a href="${href}">${text}</a>`);
 
-function leadOf({ attention: [first], hasDecisions }: Overview): Part {
+function leadOf({ attention: [first], hasDecisions, environments }: Overview): Part {
   if (first !== undefined) return linePart(first);
+  if (environments.some(({ changes }) => changes?.waiting.length))
+    return 'No change is blocked. Those that wait need only time.';
   return hasDecisions
     ? 'No change waits or is blocked, and no exception ends within 7 days.'
     : 'Each recorded check and each admission appears here within seconds.';

@@ -3,7 +3,7 @@
 export const OVERVIEW_STYLE = `
 .ov-attention { margin-top: -1rem; font-size: 1.0625rem; }
 .ov-attention li { padding-block: .1875rem; overflow-wrap: anywhere; } .lead a { overflow-wrap: anywhere; }
-.ov-versions .sheet { table-layout: fixed; } .ov-versions li + li { margin-top: .25rem; } .ov-versions li a { margin-right: .375rem; }
+.ov-versions .sheet { table-layout: fixed; } .ov-versions li + li { margin-top: .25rem; } .ov-versions li > :is(a, span):first-child { margin-right: .375rem; }
 .ov-line { max-width: none; padding-block: .5625rem; border-top: 1px solid var(--hair); } .ov-line summary { padding-block: 0; } .ov-line summary .mark, #health summary .mark { font-size: inherit; white-space: normal; } .ov-line .ov-sheet { padding-block: 1rem; }
 .ov-legend { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; max-width: none; margin-bottom: .75rem; font-size: .875rem; }
 .ov-trend summary { color: var(--pen); font-size: .875rem; } .ov-trend .sheet { max-width: 32rem; }

@@ -5,6 +5,7 @@
 import { DAY_MS } from '../../../base/units.ts';
 import { reviewsOf } from '../../../engine/approvals/reviews.ts';
 import { durationText, plural } from '../../../reports/html/parts/index.ts';
+import { minuteText } from '../../../reports/summary/process.ts';
 import type {
   Attention,
   EnvironmentState,
@@ -12,7 +13,7 @@ import type {
   OpenException,
   Overview,
 } from '../../../reports/summary/summary.ts';
-import { counted, namesText, needsText } from '../../../reports/summary/words.ts';
+import { counted, lacksApproval, namesText, needsText, outlookText } from '../../../reports/summary/words.ts';
 import { waiverRequests } from '../../people/index.ts';
 import { ADDRESSES, type Site, sees } from '../../site/index.ts';
 import { driftAddress } from './drift.ts';
@@ -42,11 +43,13 @@ export function attentionOf(
   const all: readonly Attention[] = [
     ...ofHealth(health),
     ...incomplete.map((text) => ({ state: 'unknown' as const, text, href: HEALTH })),
+    ...ofEndlessFreezes(environments),
     // Production comes last among the environments, and first here.
     ...environments.toReversed().flatMap(ofDrift),
     ...ofExceptions(exceptions, options),
     ...ofErrors(site, options),
     ...ofWaiting(environments, options),
+    ...environments.toReversed().flatMap(ofHeld),
     ...signed,
     ...environments
       .toReversed()
@@ -81,6 +84,40 @@ const ofHealth = ({ checks }: Health): readonly Attention[] =>
       ? []
       : [{ state: check.state, text: `${check.part}: ${check.text}`, href: HEALTH }],
   );
+
+/** One item for each freeze that lasts until somebody removes it, however many environments have it. */
+function ofEndlessFreezes(environments: readonly EnvironmentState[]): readonly Attention[] {
+  const endless = environments.flatMap(({ name, freezes }) =>
+    (freezes?.current ?? []).flatMap(({ reason, start, end }) =>
+      end === undefined
+        ? [
+            {
+              name,
+              freeze: `${JSON.stringify(reason)} has no end, and has stopped changes since ${minuteText(start)}`,
+            },
+          ]
+        : [],
+    ),
+  );
+  return [...Map.groupBy(endless, ({ freeze }) => freeze)].map(([freeze, own]) => ({
+    state: 'warning',
+    text: `The freeze ${freeze} in ${namesText(
+      own.map(({ name }) => name),
+      'and',
+    )}.`,
+    href: `${ADDRESSES.overview()}#freezes`,
+  }));
+}
+
+/** An item for each approved change that time alone will not release. One that waits for a known time needs nobody. */
+const ofHeld = ({ name, changes }: EnvironmentState): readonly Attention[] =>
+  (changes?.waiting ?? [])
+    .filter((change) => !lacksApproval(change) && change.notBefore === undefined)
+    .map((change) => ({
+      state: 'waiting',
+      text: `${change.name} waits in ${name} for ${needsText(change)}, with no end in sight${outlookText(change)}.`,
+      href: ADDRESSES.change(name, change.set),
+    }));
 
 /** An item for drift. Unknown drift gets one only where a webhook has signed statements, because it should then know. */
 function ofDrift(environment: EnvironmentState): readonly Attention[] {
@@ -167,7 +204,9 @@ function ofWaiting(
   { now, person }: OverviewOptions,
 ): readonly Attention[] {
   const waiting = environments
-    .flatMap(({ name, changes }) => (changes?.waiting ?? []).map((change) => ({ environment: name, change })))
+    .flatMap(({ name, changes }) =>
+      (changes?.waiting ?? []).filter(lacksApproval).map((change) => ({ environment: name, change })),
+    )
     .sort((a, b) => Date.parse(a.change.since) - Date.parse(b.change.since));
   const [oldest] = waiting;
   if (oldest === undefined) return [];

@@ -8,6 +8,7 @@ import type { ClusterTimeline } from '../../../reports/summary/drift.ts';
 import type {
   ApprovedChange,
   EnvironmentChanges,
+  MissingApprovals,
   NamedChange,
   StalledChange,
   WaitingChange,
@@ -20,7 +21,7 @@ import type { Change, Site } from '../../site/index.ts';
 const PATIENCE_MS = 30;
 /** After this time, the page says how old the previous result is. */
 const RECENT_MS = 60_000;
-const MOST_ENVIRONMENTS = 500;
+const MOST_ENVIRONMENTS = 20_000;
 
 /** Without `changes`, the first read is still running. `readAt` is set only if the result is no longer recent. */
 interface ChangesResult {
@@ -138,10 +139,20 @@ const stalledOf = (change: Change): StalledChange => ({
   note: change.note,
 });
 
-const waitingOf = (change: Change): WaitingChange => ({
-  ...named(change),
-  since: change.since,
-  needs: change.approvals.roles.flatMap(({ role, count, given, able }) =>
-    given.length < count ? [{ role, missing: count - given.length, people: able }] : [],
-  ),
-});
+function waitingOf(change: Change): WaitingChange {
+  const missing = (isLifting: boolean): readonly MissingApprovals[] =>
+    change.approvals.roles.flatMap(({ role, count, given, able, lifts }) =>
+      given.length < count && (lifts !== undefined) === isLifting
+        ? [{ role, missing: count - given.length, people: able }]
+        : [],
+    );
+  const lifters = missing(true);
+  return {
+    ...named(change),
+    since: change.since,
+    needs: missing(false),
+    ...field('waitsFor', change.waitsFor),
+    ...field('notBefore', change.notBefore),
+    ...(lifters.length > 0 && { lifters }),
+  };
+}

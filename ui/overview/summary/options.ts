@@ -8,6 +8,8 @@ import type { CountFilter, Scope } from '../../site/index.ts';
 /** The visitor and the time that an overview is computed for. */
 export interface OverviewOptions {
   readonly scope: Scope;
+  /** Everything that the visitor may see, if `scope` is narrowed. A way also shows the neighbours of an environment. Default: `scope`. */
+  readonly visible?: Scope;
   /** Whether the overview may name paths, hosts and errors of the server. */
   readonly isAdministrator: boolean;
   /** The visitor's name among the Project's people. */

@@ -3,7 +3,11 @@
 // and the other parts are still shown.
 
 import { messageOf } from '../../../base/error.ts';
+import { environmentAnywhere } from '../../../engine/config/environments.ts';
+import type { FreezeRule } from '../../../engine/config/process.ts';
+import { freezesAt, nextFreeze, unfrozenAt } from '../../../engine/process/freeze.ts';
 import { durationText } from '../../../reports/html/parts/index.ts';
+import type { FreezeState } from '../../../reports/summary/process.ts';
 import type {
   Dimension,
   EnvironmentState,
@@ -22,6 +26,7 @@ import { overviewHealthOf, truncationOf } from './health.ts';
 import { filterOf, lastDays, type OverviewOptions } from './options.ts';
 import { ownerRowsOf, ruleRowsOf } from './organisation.ts';
 import { trendOf } from './trend.ts';
+import { hasWays, waysOf } from './ways.ts';
 
 /** The default number of days that the tables by owner cover. */
 export const DEFAULT_DAYS = 30;
@@ -45,7 +50,12 @@ export function openOverviews(site: Site): Overviews {
     const note = (text: string, why: string): undefined =>
       void troubles.add(isAdministrator ? `${text}: ${why}` : `${text}.`);
     const noting = (text: string) => (error: unknown) => note(text, messageOf(error));
-    const denials = records.count(filterOf(scope, lastDays(now, 7)), ['environment']);
+    const project = site.found()?.project;
+    const denials = new Map(
+      records
+        .count(filterOf(scope, lastDays(now, 7)), ['environment'])
+        .map(({ keys, denied }) => [keys.environment, denied]),
+    );
     let oldest = Infinity;
     const stateOf = async (name: string): Promise<EnvironmentState> => {
       const [result, drift] = await Promise.all([
@@ -54,8 +64,14 @@ export function openOverviews(site: Site): Overviews {
       ]);
       if (result !== undefined && result.changes === undefined) troubles.add(STILL_READING);
       if (result?.readAt !== undefined) oldest = Math.min(oldest, result.readAt);
-      const denied = denials.find(({ keys }) => keys.environment === name)?.denied ?? 0;
-      return { name, denied, ...field('changes', result?.changes), ...field('drift', drift) };
+      const rules = (project && environmentAnywhere(project, name)?.freezes) ?? [];
+      return {
+        name,
+        denied: denials.get(name) ?? 0,
+        ...field('changes', result?.changes),
+        ...field('drift', drift),
+        ...(rules.length > 0 && { freezes: freezeStateOf(rules, now) }),
+      };
     };
     const [environments, excepted, unsigned = [], health] = await Promise.all([
       Promise.all(visibleEnvironments(site, scope).map(stateOf)),
@@ -63,6 +79,10 @@ export function openOverviews(site: Site): Overviews {
       missingSignaturesIn(site, options).catch(noting(STATEMENTS)),
       overviewHealthOf(site, options, lost),
     ]);
+    const ways =
+      project !== undefined && hasWays(project)
+        ? await waysOf(site, project, environments, options).catch(noting('The soaks cannot be read'))
+        : undefined;
     if (oldest < Infinity)
       troubles.add(
         `The changes are being read again, and are shown as they were ${durationText(now.getTime() - oldest)} ago.`,
@@ -73,6 +93,7 @@ export function openOverviews(site: Site): Overviews {
       incomplete: [...troubles],
       hasDecisions: records.count({ scope }, []).length > 0,
       environments,
+      ...field('ways', ways),
       trend: trendOf(records, options, unread.length === 0),
       exceptions: (excepted?.open ?? []).map((one) => withOwners(records, one)),
       health,
@@ -94,6 +115,12 @@ export function openOverviews(site: Site): Overviews {
   }
 
   return { overview, summary };
+}
+
+function freezeStateOf(rules: readonly FreezeRule[], now: Date): FreezeState {
+  const current = freezesAt(rules, now);
+  const until = current.length === 0 ? undefined : unfrozenAt(rules, now);
+  return { current, ...field('until', until?.toISOString()), ...field('next', nextFreeze(rules, now)) };
 }
 
 const STILL_READING =

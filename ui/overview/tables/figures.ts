@@ -116,11 +116,11 @@ export const FIGURES: Readonly<Record<FigureName, Figure>> = {
   },
   exceptions: {
     title: 'Exceptions',
-    meaning: 'A lift is an approval that sets a freeze or a promotion aside.',
+    meaning: 'These are uses of waivers and of break-glass, and lifts of a freeze or a promotion.',
     value: exceptionsIn,
     text: numberText,
-    result: ({ waivers, breakGlass, lifts }) =>
-      `There were ${plural(waivers, 'use')} of waivers, ${numberText(breakGlass)} of break-glass, and ${plural(lifts, 'lift')}.`,
+    result: (total) =>
+      `There ${exceptionsIn(total) === 1 ? 'was' : 'were'} ${plural(exceptionsIn(total), 'exception')}.`,
     columns: [
       counting('Waivers', 'waivers'),
       counting('Break-glass', 'breakGlass'),
