@@ -206,7 +206,7 @@ export function openDeliveries(
       isSent: registration.isSent,
       hasSets: () => sources.hasLoaded() && scoped.isCurrent(),
       onDefinitions: scoped.refresh,
-      server: () => ({ staleSource: sources.stale(), account }),
+      server: () => ({ staleSource: sources.stale(), account, earlier: evidence }),
     });
     await waitAtMost(controller.runOnce(), FIRST_MS);
   }
