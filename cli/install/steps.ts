@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The steps of an installation: look at the cluster, say what will happen, edit the Project, start the server, wait until the webhook
 // answers, and run `doctor`. Nothing is changed before the Project loads and the chart renders.
+import { isDeepStrictEqual } from 'node:util';
 import { AttestError } from '../../attest/index.ts';
 import { orUndefined } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
 import { firstFew } from '../../base/text.ts';
 import { authorityChanges, authorityOf } from '../../engine/config/authority.ts';
 import { type Project, readProject } from '../../engine/config/project.ts';
+import { serversOf } from '../../engine/config/server.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
 import { EMPTY_LOCK } from '../../engine/policy/release/index.ts';
 import { editProject } from '../../project/edit.ts';
@@ -23,6 +25,7 @@ import { createNamespaces, isBlocked } from './cluster/objects.ts';
 import { addEntries, type Entries, NO_ENTRIES, setServer } from './entries.ts';
 import { projectFiles } from './files.ts';
 import { NAME, type Place, type Run, type ServerKeys } from './place.ts';
+import { promotionNotes } from './promotions.ts';
 import { surveyCluster } from './survey/index.ts';
 import { foundLines, settleEntries } from './survey/proposal.ts';
 import type { Survey } from './survey/result.ts';
@@ -86,9 +89,12 @@ export async function installAt(place: Place, file: string, run: Run): Promise<E
   });
   say(['the webhook answers, and the Project is in force', '', 'doctor:']);
   const exit = await runDoctor(doctorArgs, io, true);
+  const { project } = editProject(file, () => undefined);
+  const server = serversOf(project).find((one) => one.cluster === cluster);
   say([
     '',
     ...place.directions(),
+    ...promotionNotes(project, cluster, !isDeepStrictEqual(server, run.pinned)),
     ...(edit.project.login === undefined
       ? []
       : [`redirect address of the web UI, for your login provider: ${place.uiUrl}${UI_CALLBACK}`]),

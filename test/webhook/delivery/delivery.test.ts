@@ -5,6 +5,7 @@ import './time.ts';
 import './ledger.ts';
 import './read_back.ts';
 import './drift.ts';
+import './runs.ts';
 import './widening.ts';
 import './signed_deletes.ts';
 import './charts.ts';

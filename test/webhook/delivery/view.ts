@@ -17,11 +17,16 @@ export const idOfStored = (object: unknown): string =>
     textAt(object, 'metadata', 'name'),
   ].join('/');
 
+/** The objects of each world as they were last read, as a watch keeps them. */
+const watched = new WeakMap<object, ReadonlyMap<string, StoredObject>>();
+
 /** @param forbidden the kinds that the server may not read */
 export function viewOf(stored: ReadonlyMap<string, object>, forbidden: ReadonlySet<string>): ClusterView {
   const objects = new Map<string, StoredObject>();
   for (const object of stored.values())
-    if (isRecord(object)) objects.set(idOfStored(object), storedObjectOf(object));
+    if (isRecord(object))
+      objects.set(idOfStored(object), storedObjectOf(object, watched.get(stored)?.get(idOfStored(object))));
+  watched.set(stored, objects);
   return {
     read(id) {
       if (isSecretId(id)) return 'unknown';

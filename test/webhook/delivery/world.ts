@@ -68,6 +68,8 @@ export interface WorldOptions {
   readonly owners?: StoredObjects;
   /** Whether the webhook reads the stored objects back. */
   readonly readsCluster?: boolean;
+  /** Whether the replicas expect each other, as with a ledger in PostgreSQL. */
+  readonly isShared?: boolean;
 }
 
 const derivationWith = (owners: StoredObjects | undefined): Pick<Derivations, 'evaluate'> =>
@@ -114,6 +116,8 @@ export async function openWorld(options: WorldOptions = {}) {
     stored: new Map<string, object>(),
     ledger: [] as string[],
     isLedgerDown: false,
+    /** The clock that never jumps. */
+    steadyMs: 0,
     /** The kinds that the webhook may not read. */
     forbidden: new Set<string>(),
     server: noServerFacts(),
@@ -154,6 +158,7 @@ export async function openWorld(options: WorldOptions = {}) {
       cluster: () => ({ uid }),
       server: () => world.server,
       inspect: options.readsCluster ? inspect : undefined,
+      ...{ deferMs: Number(options.isShared ?? 0), steadyMs: () => world.steadyMs },
       record,
       share,
       log,
@@ -227,6 +232,7 @@ export async function openWorld(options: WorldOptions = {}) {
 
     return {
       beginApply,
+      handOver: () => timekeeper.handOver(now()),
       inspection,
       heldSets: () => heldSetsOf(timekeeper.situationOf(environment, protection)),
       apply: async (thing: Thing, asking?: Asking) => (await beginApply(thing, asking))(),
