@@ -11,12 +11,15 @@ export function withLifts(
   counts: readonly CountedLift[],
   { id, verdict, process }: DecisionPredicate,
 ): readonly CountedLift[] {
-  return (verdict === 'allow' ? (process?.lifted ?? []) : []).reduce((all, { what, role }) => {
-    const known = all.find((one) => one.what === what && one.role === role);
-    const decisions = [...(known?.decisions ?? []), id].slice(0, MOST_CASES);
-    const counted = { what, ...(role !== undefined && { role }), count: (known?.count ?? 0) + 1, decisions };
-    return known === undefined ? [...all, counted] : all.map((one) => (one === known ? counted : one));
-  }, counts);
+  if (verdict !== 'allow' || process?.lifted === undefined) return counts;
+  const all = new Map(counts.map((one) => [`${one.what} ${one.role ?? ''}`, one]));
+  for (const { what, role } of process.lifted) {
+    const key = `${what} ${role ?? ''}`;
+    const { count = 0, decisions = [] } = all.get(key) ?? {};
+    const first = [...decisions, id].slice(0, MOST_CASES);
+    all.set(key, { what, ...(role !== undefined && { role }), count: count + 1, decisions: first });
+  }
+  return [...all.values()];
 }
 
 /** Whether approvers have lifted a finding. Like a waiver, that is a signed exception. */

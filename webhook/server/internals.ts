@@ -5,6 +5,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { SigstoreBundle } from '../../attest/index.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
+import type { ServerEvidence } from '../../project/process/source.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Requests } from '../api/changes/index.ts';
 import type { ReceiverStatus } from '../observability/receivers.ts';
@@ -26,6 +27,8 @@ export interface ServerInternals {
   sets(): readonly ApprovedSet[];
   /** The changes that `deploy` has asked for. */
   readonly requests: Requests;
+  /** The last known evidence for promotions. */
+  readonly evidence: Pick<ServerEvidence, 'all' | 'known' | 'onChange'>;
   /** The public key (SPKI DER) that signs the records. */
   readonly recordKey: Uint8Array;
   /** Signs a statement, adds it to the ledger and returns it with its proof. Rejects with {AttestError} KEY_… | LEDGER_… */

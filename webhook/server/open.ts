@@ -5,7 +5,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import { openInputWriter } from '../../attest/inputs/index.ts';
 import type { PackedEvaluator } from '../../engine/evaluate/packed.ts';
-import { readEvidence } from '../../engine/process/evidence.ts';
 import { vouchForLogin } from '../../project/people/login.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import { uuidv7 } from '../../project/uuid.ts';
@@ -137,6 +136,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     { record: recording.record, settle: recording.settle, publicKey },
     () => void reread(),
   );
+  deliveries.evidence.start({ signer, settle: recording.settle });
   // The policies were loaded before the record sources were read, so they still lack the statements that were published there.
   if (deliveries.published().length > 0) await policies.reread();
   const certificate = await registration.certify();
@@ -151,7 +151,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     ...{ place: ledger, recording, keeper, serverKey: publicKey },
     heldSets: deliveries.heldSets,
     published: deliveries.published,
-    promotion: { source: async () => readEvidence([], { project: {}, at: now() }), env: system.env, log },
+    promotion: { source: deliveries.evidence.source, env: system.env, log },
     askedBefore: (environment) => changes.askedBefore(environment),
   });
   const changes: ChangesService = openChanges({
@@ -193,7 +193,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     recordLater: (statement, storedInput) => void coverage.recordLater(statement, storedInput),
     checks: service,
     changes,
-    applied: { place: ledger, api: connection?.api },
+    applied: { place: ledger, api: connection?.api, evidence: deliveries.evidence.own },
     signer,
     ui: () => openUiChannel,
     readers,
@@ -255,6 +255,7 @@ async function open(settings: WebhookSettings, closing: CloseFunctions): Promise
     published: deliveries.published,
     sets: deliveries.sets,
     requests: changes,
+    evidence: deliveries.evidence,
     recordKey: publicKey,
     vouchForLogin: async (text, now) =>
       latest.found ? vouchForLogin(text, { project: latest.found.project, signer, now }) : text,
