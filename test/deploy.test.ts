@@ -218,6 +218,11 @@ describe('the chart', () => {
     ]);
   });
 
+  it('gives the server the variables of a Secret, and starts without it', async () => {
+    const objects = objectsOf(await renderChart(renderer, [IMAGE, 'variables: {secret: mine}']));
+    expect(JSON.stringify(objects)).toContain('"envFrom":[{"secretRef":{"name":"mine","optional":true}}]');
+  });
+
   it('sends requests through a proxy, except those inside the cluster', async () => {
     const envOf = async (proxy: object) =>
       podOf(objectsOf(await renderChart(renderer, [IMAGE, JSON.stringify({ proxy })]))).env.slice(-3);

@@ -106,7 +106,7 @@ describe('a notification', () => {
       ),
     );
     expect(head).toContain('Message-ID: <msg_1@shop.example>');
-    expect(body[1]).toBe(LINES.join('\r\n'));
+    expect(body[1]?.replaceAll('=\r\n', '')).toBe(LINES.join('\r\n'));
   });
 
   it.each([

@@ -47,12 +47,19 @@ export async function compareChanges(pass: Pass, position: Position, withRunning
     const change = await site.changes.find(environment, set);
     if (change === undefined || change.stage === known?.stage || isAhead(pass, change, position.entry))
       continue;
-    const { stage } = change;
+    const { stage, way } = change;
+    // The server has recorded this release, and the index does not have it yet.
+    if (change.isRequested && change.entry === undefined && stage === 'released') continue;
     // A set that one cluster has applied may still be on its way in another.
     if (
       known === undefined ? !BUNDLED.includes(stage) : known.stage === 'applied' && IN_FORCE.includes(stage)
     )
       continue;
-    await reach(pass, { change, stage, time: now.toISOString(), cause: known?.id ?? change.decision });
+    const step = { change, time: now.toISOString(), cause: known?.id ?? change.decision };
+    // Where no record is required, only admissions show that a change ran, and it may have ended since.
+    const ran =
+      known?.stage === 'released' && !IN_FORCE.includes(stage) && way.find((one) => one.step === 'applied');
+    if (ran) await reach(pass, { ...step, stage: 'applied', time: ran.time ?? step.time });
+    await reach(pass, { ...step, stage });
   }
 }

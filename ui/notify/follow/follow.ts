@@ -67,8 +67,10 @@ export function openFollowers(site: Site): Followers {
       const isDue = Math.abs(nowMs - last.comparedMs) >= COMPARE_MS;
       const isNews = count > 0 || seenVersion !== last.version;
       let { standing } = from;
-      if (entry === done) await compareChanges(pass, { ...from, entry }, isDue || isNews);
-      if (entry === done && (isDue || isNews)) standing = await compareStanding(pass, overviews, standing);
+      if (entry === done && (isDue || isNews)) {
+        await compareChanges(pass, { ...from, entry }, isDue);
+        standing = await compareStanding(pass, overviews, standing);
+      }
       const position: Position = { ...from, ...pass.result(), environments, standing };
       const isChanged = pass.messages.length > 0 || JSON.stringify(position) !== JSON.stringify(stored);
       if (isChanged || isRestored || (entry !== from.entry && nowMs - last.storedMs >= MINUTE_MS)) {

@@ -68,13 +68,13 @@ async function serverWith(notify: string, given: Given = {}) {
   }
   const notifier = await start();
   /** Moves the clock, and returns the titles that arrive. */
-  async function after(ms: number, ...records: Parameters<typeof world.add>) {
+  async function later(ms: number, ...records: Parameters<typeof world.add>) {
     seen.nowMs += ms;
     await world.add(...records);
     await notifier.runOnce();
     return receiver.take();
   }
-  return { world, receiver, seen, notifier, start, after };
+  return { world, receiver, seen, notifier, start, later };
 }
 
 describe('the stages of changes', () => {
@@ -145,34 +145,58 @@ describe('the stages of changes', () => {
 
   it('include those without a record: a rejection, and the release in a change bundle', async () => {
     const [waiting, approvals] = [check('2', 1, PENDING), new Map<string, ApprovalState>()];
-    const bundles = [bundleOf(check('7', 0, { application: 'cart' }))];
-    const { world, after } = await serverWith(hook('OPS', STAGES), {
+    const bundles: ReturnType<typeof bundleOf>[] = [];
+    const { world, later } = await serverWith(hook('OPS', STAGES), {
       records: [waiting],
       approvals,
       bundles,
     });
-    expect(await after(0)).toEqual(['production: cart 7 is released']);
+    bundles.push(bundleOf(check('7', 0, { application: 'cart' })));
+    world.site.updates.announce('statements');
+    expect(await later(0)).toEqual(['production: cart 7 is released']);
     approvals.set(waiting.set, {
       state: 'rejected',
       roles: [],
       rejections: [{ person: 'bob', time: ago(0), reason: 'no' }],
     });
     world.site.updates.announce('statements');
-    expect([await after(0), await after(HOUR_MS)]).toEqual([['production: web 2 was rejected'], []]);
+    expect([await later(0), await later(HOUR_MS)]).toEqual([['production: web 2 was rejected'], []]);
+  });
+
+  it('follow admissions where no record is required', async () => {
+    const { later } = await serverWith(hook('OPS', STAGES), {
+      project: PROJECT.replace(/ require: .*\]\}\]/, ''),
+    });
+    const admitted = (version: string, daysAgo: number) =>
+      admission(version, daysAgo, { environment: 'production' });
+    const titles = await later(
+      HOUR_MS,
+      check('1', 0.4),
+      admitted('1', 0.3),
+      check('2', 0.2),
+      admitted('2', 0.1),
+    );
+    expect(titles.map((title) => title?.replace('production: web ', ''))).toEqual([
+      '1 is released',
+      '2 is released',
+      '1 was applied',
+      '1 was superseded',
+      '2 was applied',
+    ]);
   });
 
   it('send equal denials once an hour, of checks and of admissions', async () => {
-    const { after } = await serverWith(hook('OPS', 'denied'));
+    const { later } = await serverWith(hook('OPS', 'denied'));
     const both = (minutes: number) => [
       check('2', -minutes / 1440, DENIED),
       admission('2', -minutes / 1440, { ...DENIED, environment: 'production' }),
     ];
     const titles = ['production: web 2 was denied', 'production: the webhook denied Deployment shop/web'];
-    expect(await after(0, ...both(0), ...both(0))).toEqual(titles);
-    expect(await after(HOUR_MS - 60_000, ...both(59), check('3', 0, DENIED))).toEqual([
+    expect(await later(0, ...both(0), ...both(0))).toEqual(titles);
+    expect(await later(HOUR_MS - 60_000, ...both(59), check('3', 0, DENIED))).toEqual([
       'production: web 3 was denied',
     ]);
-    expect(await after(120_000, ...both(61))).toEqual(titles);
+    expect(await later(120_000, ...both(61))).toEqual(titles);
   });
 });
 
@@ -197,11 +221,11 @@ describe('drift and attention', () => {
   });
 
   it('send a new entry of the overview once, while its duration grows, and none of another environment', async () => {
-    const { after } = await serverWith(hook('OPS', 'attention'));
-    expect(await after(0, check('2', 0, PENDING), check('3', 0, { ...DENIED, environment: 'dev' }))).toEqual([
+    const { later } = await serverWith(hook('OPS', 'attention'));
+    expect(await later(0, check('2', 0, PENDING), check('3', 0, { ...DENIED, environment: 'dev' }))).toEqual([
       expect.stringMatching(/^web 2 has waited under a minute in production for /),
     ]);
-    expect(await after(3 * HOUR_MS)).toEqual([]);
+    expect(await later(3 * HOUR_MS)).toEqual([]);
   });
 });
 
@@ -229,9 +253,9 @@ describe('a failing receiver', () => {
   });
 
   it('is tried for a day, a redirect is not followed, and nothing shows its address', async () => {
-    const { world, receiver, seen, after } = await serverWith(hook('OPS', 'denied'));
+    const { world, receiver, seen, later } = await serverWith(hook('OPS', 'denied'));
     receiver.answerWith(() => [307, { location: '/other' }]);
-    expect([await after(0, ...denials()), await after(999), await after(DAY_MS - 999)]).toEqual([
+    expect([await later(0, ...denials()), await later(999), await later(DAY_MS - 999)]).toEqual([
       [ONE],
       [],
       [ONE],
@@ -244,7 +268,7 @@ describe('a failing receiver', () => {
         text: 'Messages do not arrive: it answered HTTP 307. 2 messages wait.',
       },
     ]);
-    expect([await after(HOUR_MS), await after(HOUR_MS)]).toEqual([[ONE], []]);
+    expect([await later(HOUR_MS), await later(HOUR_MS)]).toEqual([[ONE], []]);
     expect(seen.statuses).toEqual([{ ...status, failure: 'it answered HTTP 307', queued: 0, dropped: 2 }]);
     expect(seen.log).toEqual(
       ['it answered HTTP 307', 'messages were given up after a day: 2'].map((message) => ({
@@ -257,15 +281,15 @@ describe('a failing receiver', () => {
   });
 
   it('gets nothing more after 410', async () => {
-    const { receiver, after } = await serverWith(hook('OPS', 'denied'));
+    const { receiver, later } = await serverWith(hook('OPS', 'denied'));
     receiver.answerWith(() => [410]);
-    expect([await after(0, ...denials()), await after(HOUR_MS)]).toEqual([[ONE], []]);
+    expect([await later(0, ...denials()), await later(HOUR_MS)]).toEqual([[ONE], []]);
   });
 
   it('gets the other messages if it refuses one', async () => {
-    const { receiver, after } = await serverWith(hook('OPS', 'denied'));
+    const { receiver, later } = await serverWith(hook('OPS', 'denied'));
     receiver.answerWith(({ body }) => [body.includes(ONE) ? 400 : 200]);
-    expect([await after(0, ...denials()), await after(1_000)]).toEqual([[ONE], [TWO, ONE]]);
+    expect([await later(0, ...denials()), await later(1_000)]).toEqual([[ONE], [TWO, ONE]]);
   });
 
   it('does not delay the others, and a missing variable is reported', async () => {
