@@ -78,6 +78,8 @@ export interface Args {
   readonly positionals: readonly string[];
   /** The program and its arguments after `--`, for a command that takes one. */
   readonly command?: readonly string[];
+  /** `42` if `--env review/42` was given for the environment `review/*`. */
+  readonly instance?: string;
   text(name: string): string | undefined;
   list(name: string): readonly string[];
   has(name: string): boolean;

@@ -33,7 +33,9 @@ async function dispatch(argv: readonly string[], io: Io): Promise<ExitCode> {
   if (entry === undefined) throw (await import('./help/unknown.ts')).unknownCommand(argv);
   refuseVersion(rest);
   const command = await entry.load();
-  const args = parseCommand(command, rest);
+  const typed = parseCommand(command, rest);
+  const isBelow = typed.text('env')?.includes('/') === true;
+  const args = isBelow ? (await import('./flags/instance.ts')).withInstance(command, typed) : typed;
   return withCommandProgress(io, name, async (shown) => command.run(args, shown));
 }
 

@@ -8,6 +8,7 @@ import { openYamlReader } from '../engine/toolchain/yaml.ts';
 import { readSource } from './files/read.ts';
 import { findInstallation } from './installation.ts';
 import { isThere } from './project.ts';
+import { surroundingsOf } from './surroundings.ts';
 
 /** The text of a Project before and after an edit. `before` is empty for a new file. */
 export interface ProjectEdit {
@@ -28,13 +29,14 @@ const MAX_COMPARISONS = 16_000_000;
 export function editProject(file: string, edit: (document: Document) => void): ProjectEdit {
   const reader = openYamlReader(findInstallation().toolchain);
   const source = isThere(file) ? readSource(file) : undefined;
-  if (source !== undefined) readProject(source, reader);
+  const surroundings = surroundingsOf(file, reader);
+  if (source !== undefined) readProject(source, reader, surroundings);
   const before = Buffer.from(source?.bytes ?? []).toString();
   const bom = before.startsWith(BOM) ? BOM : '';
   const text = source === undefined ? NEW_PROJECT : before.slice(bom.length);
   const after = bom + edited(text, edit);
   const name = after === before ? file : `${file} (as edited)`;
-  return { before, after, project: readProject({ name, bytes: Buffer.from(after) }, reader) };
+  return { before, after, project: readProject({ name, bytes: Buffer.from(after) }, reader, surroundings) };
 }
 
 /** The printer of `yaml` changes spaces and line breaks. So only the difference between two printed texts is carried into the original. */

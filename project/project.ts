@@ -3,6 +3,7 @@
 
 import { lstatSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path';
+import { teamOf } from '../engine/config/environments.ts';
 import { type Environment, type Project, readProject } from '../engine/config/project.ts';
 import { withValuePaths } from '../engine/config/values.ts';
 import type { PolicyCache } from '../engine/policy/index.ts';
@@ -49,7 +50,12 @@ export function findProject(file: string | undefined, reader: YamlReader): Loade
     path: policy.path.startsWith('oci://') ? policy.path : join(directory, policy.path),
     ...(policy.data === undefined ? {} : { data: policy.data.map((file) => join(directory, file)) }),
   }));
-  const environments = project.environments.map((environment) => inFolder(environment, project, directory));
+  const names = project.environments.map(({ name }) => name);
+  const environments = project.environments.map((environment) => ({
+    ...inFolder(environment, names, directory),
+    ...(project.teamFiles &&
+      teamOf(environment) !== undefined && { shortName: environment.name.split('/')[1] ?? '' }),
+  }));
   const registries = project.registries?.map((registry) =>
     registry.certificates === undefined
       ? registry
@@ -68,10 +74,9 @@ export function findProject(file: string | undefined, reader: YamlReader): Loade
 }
 
 /** Makes the paths of an environment relative to the working folder. */
-function inFolder(environment: Environment, { environments }: Project, directory: string): Environment {
+function inFolder(environment: Environment, siblings: readonly string[], directory: string): Environment {
   const { paths, values, attestations, accepted } = environment;
   const pathOf = (path: string): string => relative('.', join(directory, path)) || '.';
-  const siblings = environments.filter((one) => one !== environment).map(({ name }) => name);
   return {
     ...environment,
     ...(paths === undefined ? {} : { paths: paths.map(pathOf), siblings }),

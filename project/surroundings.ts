@@ -15,8 +15,8 @@ export const surroundingsOf = (file: string, reader: YamlReader): Surroundings =
   rulesOf: (pack) => readPack(findInstallation().policies, pack, reader).rules,
 });
 
-/** A pattern without files is an error, because a copy of the Project without its teams would lack their requirements. */
-function teamFiles(file: string, pattern: string): readonly Source[] {
+/** The files that a pattern of the Project in `file` matches. None is an error, because a Project without its teams lacks their requirements. */
+export function teamFiles(file: string, pattern: string): readonly Source[] {
   const folder = dirname(file);
   const paths = globSync(pattern, { cwd: folder })
     .sort()

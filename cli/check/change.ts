@@ -27,9 +27,14 @@ export const CHANGE_FLAGS: Flags = {
   },
 };
 
+/** The name of an application in an instance of `review/*`: `42/web`. So the sets of two instances never replace each other. */
+export const inInstance = ({ instance }: Args, name: string): string =>
+  instance === undefined || name.startsWith(`${instance}/`) ? name : `${instance}/${name}`;
+
 /** The values of `--application` and `--revision`. @throws {UsageError} for a malformed one */
 export function statedHeading(args: Args): SetHeading {
-  const [application, revision] = [args.text('application'), args.text('revision')];
+  const [named, revision] = [args.text('application'), args.text('revision')];
+  const application = named === undefined ? undefined : inInstance(args, named);
   if (application !== undefined && !APPLICATION.test(application))
     throw new UsageError(
       `--application ${JSON.stringify(application)} is not a valid name`,

@@ -127,7 +127,7 @@ async function withDeployment(
   let cluster: ClusterObjects | undefined;
   try {
     cluster = await openCluster({ args, io, server });
-    const application = named ?? (await onlyApplication(server, environment.name));
+    const application = named ?? (await onlyApplication(server, environment.name, args.instance));
     const sets = await readApplication(server, environment.name, application);
     const [current, previous, undone] = [sets.current, sets.previous, sets.undone].map(
       (one) => one && provedSet(one, { server, environment, application, io }),

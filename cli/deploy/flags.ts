@@ -3,7 +3,7 @@
 import { basename, resolve } from 'node:path';
 import { APPLICATION } from '../../engine/evaluate/metadata.ts';
 import { type Args, excluding, type Flags, needing, withTopic } from '../args.ts';
-import { statedHeading } from '../check/change.ts';
+import { inInstance, statedHeading } from '../check/change.ts';
 import { UsageError } from '../exit.ts';
 import { REGISTRY_FLAGS } from '../flags/bundles.ts';
 import { FAIL_ON_FLAG } from '../flags/fail_on.ts';
@@ -103,9 +103,16 @@ export function applicationOf(args: Args): string {
       : (namedChart(path, args)?.name ??
         basename(resolve(path)).replace(/(?:-v?\d+\.\d+\.\d+.*)?\.tgz$|\.(?:ya?ml|json)$/, ''));
   const name = statedHeading(args).application ?? args.text('release') ?? ofPath;
-  if (name !== undefined && APPLICATION.test(name)) return name;
+  if (name !== undefined && APPLICATION.test(inInstance(args, name))) return inInstance(args, name);
   throw new UsageError(
     'the application needs a name',
     'name one chart, folder or file, as in countersign deploy PATH, or add --application NAME',
   );
 }
+
+/** The name of an application in the cluster, such as that of its release: `web` for `42/web` in `review/*`. */
+export const nameInCluster = (run: {
+  readonly environment: { readonly name: string };
+  readonly application: string;
+}): string =>
+  run.environment.name.endsWith('/*') ? run.application.replace(/^[^/]*\//, '') : run.application;

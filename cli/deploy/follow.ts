@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows an applied change until the server has read it back and found it ready. With `--gitops`, it wakes and follows Flux or Argo CD too.
+
 import { codeOf, messageOf } from '../../base/error.ts';
 import { textAt } from '../../base/json/fields.ts';
 import { claimedSourceOf } from '../../engine/delivery/actor/tools.ts';
@@ -19,6 +20,7 @@ import { statementsOf } from '../wait/statements.ts';
 import { waitingAgain } from './approvals.ts';
 import { inCluster } from './delivery.ts';
 import { ApplyError, type Change, type Deployment, type InCluster, type Objects } from './deployment.ts';
+import { nameInCluster } from './flags.ts';
 import { liveSample } from './helm/find.ts';
 
 /** How long a failure may last. The server's last report may be from an earlier attempt. */
@@ -112,7 +114,7 @@ export async function gitOpsTargets(objects: Objects, run: Deployment): Promise<
 
 /** Goes by the marks of the running objects. A new application has none, so its name counts, and then its namespaces. */
 async function findTargets(objects: Objects, run: InCluster): Promise<readonly GitOpsObject[]> {
-  const { cluster, application, current } = run;
+  const { cluster, current } = run;
   const marked = new Map<string, GitOpsObject>();
   for (const live of await liveSample(new Map([...objects, ...(current?.objects ?? [])]), run)) {
     const source = claimedSourceOf(live, ['flux', 'argo-cd']);
@@ -134,7 +136,7 @@ async function findTargets(objects: Objects, run: InCluster): Promise<readonly G
   );
   const all = (await Promise.all(lists)).flat();
   const namespaces = new Set([...objects.keys()].map((id) => splitObjectId(id).namespace));
-  const byName = all.filter(({ target, release }) => [target.name, release].includes(application));
+  const byName = all.filter(({ target, release }) => [target.name, release].includes(nameInCluster(run)));
   const byNamespace = all.filter(({ into }) => namespaces.has(into));
   const only = [byName.filter((one) => byNamespace.includes(one)), byName, byNamespace, all].find(
     ({ length }) => length === 1,

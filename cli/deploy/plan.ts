@@ -28,6 +28,7 @@ import { hostOf } from '../io.ts';
 import { adopting } from './adopted.ts';
 import { inCluster, isDelegated, prepareDelivery } from './delivery.ts';
 import type { Deployment, Objects, Plan } from './deployment.ts';
+import { nameInCluster } from './flags.ts';
 import { type RenderedChart, renderForRelease } from './helm/upgrade.ts';
 import { leftBehind } from './objects.ts';
 import { askFor } from './request.ts';
@@ -54,7 +55,7 @@ export async function planChange(run: Deployment, builtIn: Renderer, fetching: F
     return traced(helm, reader, () =>
       builtIn.chart({
         ...source,
-        job: { ...source.job, release: args.text('release') ?? run.application, includeCrds: true },
+        job: { ...source.job, release: args.text('release') ?? nameInCluster(run), includeCrds: true },
       }),
     );
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Writes the record of a released change with its objects and approvals, and makes the command that verifies it offline.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { shellWord } from '../../base/escape/shell.ts';
 import { ignoreInGit } from '../../base/files/gitignore.ts';
@@ -84,6 +84,8 @@ function copyProject(folder: string, { args, found, reader }: Deployment): strin
       found,
       reader,
     );
+    // The file of a former team would still match `include`.
+    rmSync(folder, { recursive: true, force: true });
     for (const [name, content] of [...files, [PROJECT_FILE, text]] as const) {
       mkdirSync(dirname(join(folder, name)), { recursive: true });
       writeFileSync(join(folder, name), content);

@@ -33,7 +33,11 @@ import { allowedSet } from './request.ts';
  * The only application of an environment. The recent changes alone could hide an older application, so the overview must agree.
  * Rejects with {UsageError} if there is none, or there may be several
  */
-export async function onlyApplication(server: Server, environment: string): Promise<string> {
+export async function onlyApplication(
+  server: Server,
+  environment: string,
+  instance?: string,
+): Promise<string> {
   const recent = await listChanges(server, environment);
   const path = `/v1/reports/summary?${new URLSearchParams({ environment })}`;
   const summary = await server.call({ path, resultName: 'summary' }).then(
@@ -45,6 +49,9 @@ export async function onlyApplication(server: Server, environment: string): Prom
       ? (summary.environments.find(({ name }) => name === environment)?.changes?.running ?? [])
       : [];
   const names = new Set(running.map((one) => recent.find(({ set }) => set === one.set)?.application));
+  // Another instance of `review/*` is never meant.
+  for (const name of names)
+    if (instance !== undefined && name?.startsWith(`${instance}/`) === false) names.delete(name);
   const [only] = names;
   if (names.size === 1 && only !== undefined) return only;
   const known = [...new Set(recent.map(({ application }) => JSON.stringify(application)))];

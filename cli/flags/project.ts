@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flags that choose an environment or a cluster of the Project.
+import { namesOf } from '../../engine/config/environments.ts';
 import { type Environment, environmentNamed, type Project, projectIn } from '../../engine/config/project.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Args } from '../args.ts';
@@ -52,7 +53,7 @@ export function environmentOf(args: Args, project: Project | undefined): Environ
   if (name !== undefined) return environmentNamed(project, name);
   const [only, second] = project.environments;
   if (second === undefined) return only;
-  const known = project.environments.map((environment) => environment.name).join(', ');
+  const known = namesOf(project.environments);
   throw new UsageError(
     'the Project declares environments, so one must be chosen',
     `add --env NAME with one of: ${known}`,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Flags that say which files of a folder are checked.
-import { relative } from 'node:path';
+import { relative, resolve } from 'node:path';
 import { excluderOf } from '../../project/discover/exclude.ts';
 import type { Host } from '../../project/host.ts';
 import type { LoadedProject } from '../../project/project.ts';
@@ -16,7 +16,10 @@ export const SEARCH_FLAGS = {
   'explain-files': { help: 'list the files that are left out, with the reason' },
 } as const satisfies Flags;
 
-/** Tells whether `--exclude` or the Project leaves a path out, or it is the cache of remotes. Patterns of the Project begin at its own folder. */
+/**
+ * Tells whether `--exclude` or the Project leaves a path out, or it is a team's file or the cache of remotes.
+ * Patterns of the Project begin at its own folder.
+ */
 export function isExcludedBy(
   args: Args,
   found: LoadedProject | undefined,
@@ -25,5 +28,6 @@ export function isExcludedBy(
   const given = excluderOf(args.list('exclude'), '.');
   const ofProject = excluderOf(found?.project.exclude ?? [], relative('.', found?.directory ?? '.'));
   const isCache = isCacheOf(host);
-  return (path) => given(path) || ofProject(path) || isCache(path);
+  const teamFiles = new Set(found?.project.teamFiles?.map((file) => resolve(file)));
+  return (path) => given(path) || ofProject(path) || isCache(path) || teamFiles.has(resolve(path));
 }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Collects the Project and the files that it names, as a server gets them from `install`.
 import { hash } from 'node:crypto';
-import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { isAbsolute, posix, relative, resolve, sep } from 'node:path';
+import { isRecord } from '../../base/json/fields.ts';
 import { bytewise } from '../../base/text.ts';
+import type { Source } from '../../engine/index.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import { statementsFolder } from '../../project/people/standing.ts';
 import type { LoadedProject } from '../../project/project.ts';
@@ -37,3 +39,9 @@ export function projectFiles(text: string, found: LoadedProject, reader: YamlRea
   const digests = entries.map(([path, bytes]) => [path, hash('sha256', bytes)]);
   return { text, files: new Map(entries), revision: hash('sha256', JSON.stringify([text, digests])) };
 }
+
+/** The files in the data of the server's ConfigMap that a pattern matches. The chart writes each `/` of a path as `__`. */
+export const storedFiles = (data: unknown, pattern: string): readonly Source[] =>
+  Object.entries(isRecord(data) ? data : {})
+    .map(([key, text]) => ({ name: key.replaceAll('__', '/'), bytes: Buffer.from(String(text)) }))
+    .filter(({ name }) => name !== 'countersign.yaml' && posix.matchesGlob(name, posix.normalize(pattern)));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The interface of the two places in which `install` can run a server: the cluster, and this machine.
-import type { Project } from '../../engine/config/project.ts';
+import type { Project, Surroundings } from '../../engine/config/project.ts';
 import type { ServerSettings } from '../../engine/config/server.ts';
 import type { YamlReader } from '../../engine/toolchain/yaml.ts';
 import type { ClusterApi } from '../../kube/index.ts';
@@ -38,6 +38,8 @@ export interface Place {
   readonly installed: string | undefined;
   /** The text of the last Project of a server that was removed, if it is known. */
   readonly removed?: string | undefined;
+  /** The files of that Project's teams that a pattern of `include` matches. */
+  readonly teamFiles: Surroundings['filesOf'];
   readonly address: Pick<ServerSettings, 'url' | 'service'>;
   /** The address of the web UI in a browser. */
   readonly uiUrl: string;

@@ -14,6 +14,7 @@ import { EMPTY_LOCK } from '../../engine/policy/release/index.ts';
 import { editProject } from '../../project/edit.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { differingKeys } from '../../project/installed.ts';
+import { surroundingsOf } from '../../project/surroundings.ts';
 import { type Args, parseCommand } from '../args.ts';
 import { doctor, runDoctor } from '../doctor/doctor.ts';
 import type { ExitCode } from '../exit.ts';
@@ -41,8 +42,9 @@ export async function installAt(place: Place, file: string, run: Run): Promise<E
     ...(cluster === undefined ? [] : [`--cluster=${cluster}`]),
   ]);
   await loadPolicies(doctorArgs, run);
+  const surroundings = { ...surroundingsOf(file, reader), filesOf: place.teamFiles };
   const [installed, removed] = [place.installed, place.removed].map((text) =>
-    orUndefined(() => readProject({ name: file, bytes: Buffer.from(text ?? '') }, reader)),
+    orUndefined(() => readProject({ name: file, bytes: Buffer.from(text ?? '') }, reader, surroundings)),
   );
   const survey = await surveyCluster(run, installed, removed);
   say([`cluster: ${api.server}`, ...foundLines(survey)]);

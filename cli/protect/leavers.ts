@@ -54,7 +54,7 @@ export async function withoutLeavers(
   const restricting = gathered
     .flatMap(({ signed }) => signed)
     .filter(({ kind }) => RESTRICTING_KINDS.has(kind));
-  const withRole = namesWithRole(after);
+  const withRole = namesWithRole([after, found.project.environments.filter((one) => one !== environment)]);
   let settings = after;
   for (const person of (after.people ?? []).filter((one) => leavers.has(one.name))) {
     const own = restricting.filter((one) => one.person === person.name);

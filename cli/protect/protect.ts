@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { orUndefined } from '../../base/error.ts';
 import { oneLine } from '../../base/escape/log.ts';
+import { environmentOfNamespace } from '../../engine/config/namespaces.ts';
 import { environmentNamed, type Project } from '../../engine/config/project.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { editProject, type ProjectEdit } from '../../project/edit.ts';
@@ -78,6 +79,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   const file = args.text('project') ?? PROJECT_FILE;
   const { stated, text, found } = read(file);
   const wanted = protectionOf(args, found.project, io);
+  refuseResolved(found.project, stated, wanted);
   const { name, ...planned } = await plan(stated, wanted, io);
   const environment = environmentNamed(planned.settings, name);
   refuseUnusable(planned.settings, environment);
@@ -117,10 +119,29 @@ function read(file: string): {
   });
   const loaded = isThere(file) ? findProject(file, openYamlReader(findInstallation().toolchain)) : undefined;
   return {
-    stated: { ...values, environments: project.environments },
+    stated: { ...values, environments: values.environments ?? [] },
     text: before,
     found: loaded ?? { project, directory: dirname(resolve(file)) },
   };
+}
+
+/** With teams or minimums, only an entry that lists the namespaces itself is edited. A new entry could leave the minimums of the old. */
+function refuseResolved(project: Project, stated: Settings, { namespaces, environment }: Protection): void {
+  if (project.teamFiles === undefined) return;
+  const written = (name: string) => stated.environments.find((one) => one.name === name);
+  const owner =
+    project.environments.find(({ name }) => name === environment && written(name) === undefined) ??
+    namespaces
+      .flatMap((namespace) => {
+        const found = environmentOfNamespace(project, namespace);
+        return found === undefined || written(found.name)?.namespaces?.includes(namespace) ? [] : [found];
+      })
+      .at(0);
+  if (owner !== undefined)
+    throw new UsageError(
+      `environment ${JSON.stringify(owner.name)} shares its entry with other teams or namespaces, so protect does not edit it`,
+      "write require, approvals and deployers into its team's file or a minimum; countersign render countersign.yaml shows the lines",
+    );
 }
 
 /** @throws {UsageError} if anchors of YAML carry the edit to other settings, or keep it from its own */

@@ -4,7 +4,6 @@
 
 import { refuseForRecords, signStatement } from '../../attest/index.ts';
 import { oneLine } from '../../base/escape/log.ts';
-import { readProject } from '../../engine/config/project.ts';
 import { proveRecord } from '../../engine/record/prove.ts';
 import { verificationSummaryOf } from '../../engine/record/vsa.ts';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
@@ -60,8 +59,9 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     );
   const reader = openYamlReader(findInstallation().toolchain);
   const stated = args.text('project');
-  const place = ledgerFromFlags(args, findProject(stated, reader));
-  const project = stated === undefined ? undefined : readProject(readSource(stated), reader);
+  const found = findProject(stated, reader);
+  const place = ledgerFromFlags(args, found);
+  const project = stated === undefined ? undefined : found?.project;
   const environment = args.text('env');
   const cluster = wantedCluster(args, project);
   const { checks, proved } = proveRecord(

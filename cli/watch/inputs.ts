@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `check --watch`: checks again whenever a manifest, a chart, a rule or the Project changes.
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject, PROJECT_FILE } from '../../project/project.ts';
@@ -27,17 +28,20 @@ export function watchInputs(
 function pathsOf(args: Args): readonly string[] {
   const inputs = args.positionals.length > 0 || args.has('from') ? args.positionals : ['.'];
   const project = args.text('project') ?? PROJECT_FILE;
-  const named = [...inputs, ...FILES.flatMap((flag) => args.list(flag)), ...policiesOf(args)];
+  const named = [...inputs, ...FILES.flatMap((flag) => args.list(flag)), ...namedByProject(args)];
   const local = named.filter((path) => !path.startsWith('oci://'));
   return [...new Set([...local, ...(existsSync(project) ? [project] : [])])];
 }
 
-/** The policies of the Project. An unreadable Project has none here, because the check itself reports the error. */
-function policiesOf(args: Args): readonly string[] {
+/** The policies and the teams' folders of the Project. An invalid one may be corrected anywhere in its folder; the check reports the error. */
+function namedByProject(args: Args): readonly string[] {
   try {
     const found = findProject(args.text('project'), openYamlReader(findInstallation().toolchain));
-    return (found?.project.policies ?? []).map(({ path }) => path).filter((path) => existsSync(path));
+    const { policies = [], teamFiles = [] } = found?.project ?? {};
+    return [...policies.map(({ path }) => path), ...teamFiles.map(dirname)].filter((path) =>
+      existsSync(path),
+    );
   } catch {
-    return [];
+    return [dirname(args.text('project') ?? PROJECT_FILE)].filter((path) => existsSync(path));
   }
 }

@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { at, textAt, textsAt } from '../../base/json/fields.ts';
 import { bytewise } from '../../base/text.ts';
 import { isProtected } from './delivery.ts';
-import { isAmong, type Person } from './people.ts';
+import { membersOf, type Person } from './people.ts';
 import type { Project } from './project.ts';
 import type { Environment } from './sections.ts';
 
@@ -13,10 +13,12 @@ import type { Environment } from './sections.ts';
 export function authorityOf(project: Project): readonly string[] {
   const { environments, people = [], trust, waivers, login, issuers = [] } = project;
   const ownedKeys = new Set(people.flatMap(({ keys = [] }) => keys));
+  const named = namesIn(people);
+  const keys = Map.groupBy(trust?.keys ?? [], (key) => textAt(key, 'name') ?? '');
   const facts = [
-    ...environments.flatMap((one) => environmentFacts(project, one).map((fact) => `${fact} in ${one.name}`)),
-    ...named(project, waivers?.from).map((who) => `approver of waivers ${who}`),
-    ...people.flatMap((person) => credentialsOf(project, person).map((one) => `${one} of ${person.name}`)),
+    ...environments.flatMap((one) => environmentFacts(named, one).map((fact) => `${fact} in ${one.name}`)),
+    ...named(waivers?.from).map((who) => `approver of waivers ${who}`),
+    ...people.flatMap((person) => credentialsOf(keys, person).map((one) => `${one} of ${person.name}`)),
     ...(trust?.keys ?? [])
       .filter((key) => !ownedKeys.has(textAt(key, 'name') ?? ''))
       .map(
@@ -43,7 +45,7 @@ export function authorityChanges(before: readonly string[], after: readonly stri
   ];
 }
 
-function environmentFacts(project: Project, environment: Environment): readonly string[] {
+function environmentFacts(named: ReturnType<typeof namesIn>, environment: Environment): readonly string[] {
   const { approvals = [], deployers, breakGlass, namespaces = [], enforceRecord = 'deny' } = environment;
   const mode =
     typeof enforceRecord === 'string'
@@ -55,26 +57,28 @@ function environmentFacts(project: Project, environment: Environment): readonly 
       : []),
     ...approvals.flatMap(({ role, count, from }) => [
       `quorum of ${count} as ${role}`,
-      ...named(project, from).map((who) => `${role === 'approver' ? role : `approver (${role})`} ${who}`),
+      ...named(from).map((who) => `${role === 'approver' ? role : `approver (${role})`} ${who}`),
     ]),
     ...(deployers ?? (isProtected(environment) ? ['*'] : [])).flatMap((one) =>
-      (typeof one === 'string' ? named(project, [one]) : [`${one.issuer}:${one.project}`]).map(
+      (typeof one === 'string' ? named([one]) : [`${one.issuer}:${one.project}`]).map(
         (who) => `deployer ${who}`,
       ),
     ),
-    ...named(project, breakGlass?.from).map((who) => `break-glass for ${who}`),
+    ...named(breakGlass?.from).map((who) => `break-glass for ${who}`),
   ];
 }
 
 /** The people behind these names. A name without listed people, such as a group of the login, stands for itself. */
-const named = ({ people = [] }: Project, names: readonly string[] = []): readonly string[] =>
-  names.flatMap((name) => {
-    const members = people.filter((person) => isAmong(person, [name]));
-    return members.length === 0 ? [name] : members.map((person) => person.name);
-  });
+function namesIn(people: readonly Person[]): (names?: readonly string[]) => readonly string[] {
+  const members = membersOf(people);
+  return (names = []) => names.flatMap((name) => members.get(name)?.map((person) => person.name) ?? name);
+}
 
-function credentialsOf({ trust }: Project, { keys = [], email, identities = [] }: Person): readonly string[] {
-  const own = (trust?.keys ?? []).filter((key) => keys.includes(textAt(key, 'name') ?? ''));
+function credentialsOf(
+  trusted: ReadonlyMap<string, readonly unknown[]>,
+  { keys = [], email, identities = [] }: Person,
+): readonly string[] {
+  const own = keys.flatMap((name) => trusted.get(name) ?? []);
   return [
     ...own.map((key) => `key ${keyDigest(key)}`),
     ...(email === undefined ? [] : [`e-mail address ${email}`]),

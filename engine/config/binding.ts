@@ -8,7 +8,7 @@ import type { PeopleSettings } from './people.ts';
 import type { Environment } from './sections.ts';
 
 /** How much of a key an approval binds: the whole value (`bound`), nothing (`free`), or the part that a function returns. */
-type Binding = 'bound' | 'free' | ((value: unknown, environment: Environment) => unknown);
+type Binding = 'bound' | 'free' | ((value: unknown) => (environment: Environment) => unknown);
 
 /** The uses of keys that sign records and people's statements. Such a key is checked when its signature is counted. */
 const SIGNING_USES: readonly unknown[] = ['record', 'approval', 'waiver', 'break-glass', 'lock', 'import'];
@@ -27,23 +27,26 @@ export const PROJECT_BINDINGS: Readonly<Record<string, Binding>> = {
   registries: 'bound',
   statements: 'bound',
   strictErrors: 'bound',
-  environments: (_all, own) => boundPart(own, ENVIRONMENT_BINDINGS, own),
+  environments: () => (own) => boundPart(own, ENVIRONMENT_BINDINGS)(own),
   deliverers: entriesFor,
   derived: entriesFor,
   exemptions: entriesFor,
   onCall: entriesFor,
-  clusters: (all, { cluster }) =>
-    listOf(all).filter((one) => cluster === undefined || at(one, 'name') === cluster),
+  clusters:
+    (all) =>
+    ({ cluster }) =>
+      listOf(all).filter((one) => cluster === undefined || at(one, 'name') === cluster),
   // Rules and data are bound by their content, so their paths may differ between machines.
-  policies: (all) => nonEmpty(listOf(all).map((one) => without(one, ['path', 'data']))),
+  policies: (all) => () => nonEmpty(listOf(all).map((one) => without(one, ['path', 'data']))),
   // The signers of images and policy bundles decide what rules see. Logs, like signing keys, are checked when a record is verified.
-  trust: (trust, own) => {
+  trust: (trust) => {
     const keys = listOf(at(trust, 'keys')).filter(
       (key) => !listOf(at(key, 'uses')).every((use) => SIGNING_USES.includes(use)),
     );
-    return entriesFor([...keys, ...listOf(at(trust, 'identities'))], own);
+    return entriesFor([...keys, ...listOf(at(trust, 'identities'))]);
   },
-  waivers: (rule) => nonEmpty(Object.entries(without(rule, ['from'])).sort(([a], [b]) => (a < b ? -1 : 1))),
+  waivers: (rule) => () =>
+    nonEmpty(Object.entries(without(rule, ['from'])).sort(([a], [b]) => (a < b ? -1 : 1))),
   // These are resolved into the environments before anything is bound.
   include: 'free',
   minimums: 'free',
@@ -90,9 +93,8 @@ export const ENVIRONMENT_BINDINGS: Readonly<Record<string, Binding>> = {
 export function settingsDigestsOf(stated: {
   readonly environments?: readonly Environment[];
 }): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    (stated.environments ?? []).map((own) => [own.name, digestOf(boundPart(stated, PROJECT_BINDINGS, own))]),
-  );
+  const partOf = boundPart(stated, PROJECT_BINDINGS);
+  return Object.fromEntries((stated.environments ?? []).map((own) => [own.name, digestOf(partOf(own))]));
 }
 
 /** The digest of an environment's settings; undefined if the Project has no such environment. */
@@ -140,22 +142,30 @@ export const digestOfAll = (digests: readonly string[]): string =>
 const digestOf = (value: unknown): string =>
   hash('sha256', canonicalBytes(Buffer.from(JSON.stringify(value))));
 
-function boundPart(settings: object, bindings: Readonly<Record<string, Binding>>, own: Environment): object {
-  return Object.fromEntries(
-    Object.entries(settings).flatMap(([key, value]) => {
-      const binding = bindings[key] ?? 'bound';
-      return binding === 'free' ? [] : [[key, binding === 'bound' ? value : binding(value, own)]];
-    }),
-  );
+/** Returns a function that gives the bound part of these settings for an environment. What all environments share is computed once. */
+function boundPart(
+  settings: object,
+  bindings: Readonly<Record<string, Binding>>,
+): (own: Environment) => object {
+  const parts = Object.entries(settings).flatMap(([key, value]) => {
+    const binding = bindings[key] ?? 'bound';
+    return binding === 'free' ? [] : [{ key, of: binding === 'bound' ? () => value : binding(value) }];
+  });
+  return (own) => Object.fromEntries(parts.map(({ key, of }) => [key, of(own)]));
 }
 
 /** The entries that apply to an environment, without their lists of environments. An entry without such a list applies to all. */
-function entriesFor(all: unknown, { name }: Environment): readonly unknown[] | undefined {
-  const own = listOf(all).filter((entry) => {
+function entriesFor(all: unknown): (own: Environment) => readonly unknown[] | undefined {
+  const scoped = listOf(all).flatMap((entry, index) => {
     const names = at(entry, 'environments');
-    return !Array.isArray(names) || names.includes(name) || names.includes('*');
+    const value = without(entry, ['environments']);
+    return (Array.isArray(names) ? names : ['*']).map((name: unknown) => ({ name, index, value }));
   });
-  return nonEmpty(own.map((entry) => without(entry, ['environments'])));
+  const byName = Map.groupBy(scoped, ({ name }) => name);
+  return ({ name }) => {
+    const own = [name, '*'].flatMap((key) => byName.get(key) ?? []).sort((a, b) => a.index - b.index);
+    return nonEmpty([...new Set(own.map(({ value }) => value))]);
+  };
 }
 
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The key `deployers` of an environment: who may ask a server for a change.
 import { fieldOf, type JsonObject, textField } from '../manifest/index.ts';
-import { isAmong, type Person, providerGroups } from './people.ts';
+import { isAmong, membersOf, type Person, providerGroups } from './people.ts';
 import type { SchemaFault } from './schema.ts';
 import type { Deployer, Environment } from './sections.ts';
 import type { Project } from './shape.ts';
@@ -50,9 +50,10 @@ export function deployerFaults({
   issuers = [],
   login,
 }: StatedDeployers): readonly SchemaFault[] {
+  const known = new Set([...providerGroups(login), ...membersOf(people).keys()]);
   const faultOf = (one: Deployer): string | undefined => {
     if (typeof one === 'string')
-      return providerGroups(login).includes(one) || people.some((person) => isAmong(person, [one]))
+      return known.has(one)
         ? undefined
         : `${JSON.stringify(one)} is neither a person nor a group under people`;
     const issuer = issuers.find(({ name }) => name === one.issuer);

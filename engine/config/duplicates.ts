@@ -15,9 +15,10 @@ export function declaredTwice({
   readonly environments?: readonly Environment[];
 }): readonly SchemaFault[] {
   const kinds = customKinds.map(({ group, kind }) => `${group}/${kind}`);
+  const rivalsOf = rivalsIn(environments);
   return [
     ...environments.flatMap((environment, index) =>
-      faultsOf(environment, environments.slice(0, index)).map(({ message, field }) => ({
+      faultsOf(environment, rivalsOf(environment, index)).map(({ message, field }) => ({
         message,
         pointer: `/environments/${index}/${field}`,
       })),
@@ -45,6 +46,39 @@ export function declaredTwice({
   ];
 }
 
+/**
+ * Returns a function that gives the earlier environments with which one can conflict, so that not every pair is compared. Two patterns
+ * cross only if the text before the `*` of one begins that of the other, and then the other has the shorter text after its `*`.
+ */
+function rivalsIn(all: readonly Environment[]): (one: Environment, index: number) => readonly Environment[] {
+  const beginnings = (start: string): readonly string[] => Array.from(start, (_, end) => start.slice(0, end));
+  const keysOf = (
+    { name, clusterScoped, namespaces = [] }: Environment,
+    isSought: boolean,
+  ): readonly string[] => [
+    `name ${name}`,
+    ...(clusterScoped === true ? ['cluster'] : []),
+    ...namespaces.flatMap((namespace) => {
+      const [start = '', end] = namespace.split('*');
+      if (end === undefined) return `is ${namespace}`;
+      const [own, shorter] = isSought ? ['longer', 'ends'] : ['ends', 'longer'];
+      const hasEnd = end !== '';
+      return [
+        `is ${namespace}`,
+        ...(hasEnd ? [`${own} ${start}`] : []),
+        ...beginnings(start).map((one) => `${shorter} ${one}`),
+      ];
+    }),
+  ];
+  const entries = all.flatMap((one, index) => keysOf(one, false).map((key) => ({ key, index })));
+  const byKey = Map.groupBy(entries, ({ key }) => key);
+  return (one, index) =>
+    [...new Set(keysOf(one, true).flatMap((key) => (byKey.get(key) ?? []).map((entry) => entry.index)))]
+      .filter((other) => other < index)
+      .sort((a, b) => a - b)
+      .flatMap((other) => all[other] ?? []);
+}
+
 /** Finds settings of an environment that repeat its own, or those of an earlier environment that may be in the same cluster. */
 function faultsOf(
   { name, cluster, clusterScoped, packs = [], namespaces = [] }: Environment,
@@ -67,8 +101,8 @@ function faultsOf(
             field: 'clusterScoped',
           },
         ]),
-    ...repeated(packs.map((pack) => pack.name)).map(({ value, index }) => ({
-      message: `pack ${JSON.stringify(value)} is listed twice`,
+    ...repeated(packs.map((pack) => `${pack.name}@${pack.version ?? 1}`)).map(({ index }) => ({
+      message: `pack ${JSON.stringify(packs[index]?.name)} is listed twice`,
       field: `packs/${index}/name`,
     })),
     ...namespaces.flatMap((namespace, index) => {

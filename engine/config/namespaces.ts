@@ -25,17 +25,45 @@ export const exactNamespaces = (
     ? undefined
     : environment.namespaces;
 
+/** A name or pattern under `namespaces`. `place` is its position in the Project. */
+interface Claim {
+  readonly environment: Environment;
+  readonly pattern: string;
+  readonly place: number;
+}
+
+/** The claims by their text up to and with the `*`, and whether any environment asks the cluster. Each admission looks here. */
+interface ClaimIndex {
+  readonly claims: ReadonlyMap<string, readonly Claim[]>;
+  readonly isDynamic: boolean;
+}
+
+const indexes = new WeakMap<readonly Environment[], ClaimIndex>();
+
+function indexOf({ environments }: Environments): ClaimIndex {
+  const known = indexes.get(environments);
+  if (known !== undefined) return known;
+  const all = environments
+    .flatMap((environment) => (environment.namespaces ?? []).map((pattern) => ({ environment, pattern })))
+    .map((claim, place) => ({ ...claim, place }));
+  const claims = Map.groupBy(all, ({ pattern }) => pattern.replace(/(?<=\*).*/, ''));
+  const index = { claims, isDynamic: environments.some(hasDynamicNamespaces) };
+  indexes.set(environments, index);
+  return index;
+}
+
 /** The environment whose name or pattern fits a namespace best, with that name or pattern. */
-function bestFit({ environments }: Environments, namespace: string) {
-  let best: { readonly environment: Environment; readonly pattern: string } | undefined;
-  for (const environment of environments)
-    for (const pattern of environment.namespaces ?? [])
-      if (
-        fitsName(pattern, namespace) &&
-        (best === undefined || patternRank(pattern) > patternRank(best.pattern))
-      )
-        best = { environment, pattern };
-  return best;
+function bestFit(project: Environments, namespace: string): Claim | undefined {
+  const { claims } = indexOf(project);
+  const exact = isPattern(namespace) ? undefined : claims.get(namespace)?.[0];
+  if (exact !== undefined) return exact;
+  return Array.from(
+    { length: namespace.length + 1 },
+    (_, end) => claims.get(`${namespace.slice(0, end)}*`) ?? [],
+  )
+    .flat()
+    .filter(({ pattern }) => fitsName(pattern, namespace))
+    .sort((a, b) => patternRank(b.pattern) - patternRank(a.pattern) || a.place - b.place)[0];
 }
 
 /** The environment of a namespace by its name alone, if any. Without a namespace it is the environment for cluster-scoped objects. */
@@ -50,7 +78,7 @@ export const environmentOfNamespace = (
 /** Whether the cluster must be asked: no name or pattern but `*` fits, and some environment uses labels or a ConfigMap. */
 export const needsCluster = (project: Environments, namespace: string | undefined): boolean =>
   namespace !== undefined &&
-  project.environments.some(hasDynamicNamespaces) &&
+  indexOf(project).isDynamic &&
   (bestFit(project, namespace)?.pattern ?? EVERY) === EVERY;
 
 /** A namespace as its cluster knows it. */
@@ -105,6 +133,8 @@ export function selectorKeys({ environments }: Environments): readonly string[] 
  */
 export function takenFrom(environment: Environment, { environments }: Environments): readonly string[] {
   const { name, cluster, namespaces = [] } = environment;
+  // No other environment of the cluster has one of its exact names.
+  if (exactNamespaces(environment) !== undefined) return [];
   const isTaken = (other: string): boolean =>
     namespaces.some((own) => fitsName(own, other)) || (hasDynamicNamespaces(environment) && other !== EVERY);
   return environments

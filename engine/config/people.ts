@@ -207,12 +207,13 @@ export function peopleFaults(stated: PeopleSettings): readonly SchemaFault[] {
     }),
   );
   if (waivers !== undefined) rules.push({ from: waivers.from, count: 1, pointer: '/waivers' });
+  const [members, open] = [membersOf(people), providerGroups(stated.login)];
   return [
     ...loginFaults(stated),
     ...forgeFaults(stated),
     ...personFaults(stated, people),
     ...taken,
-    ...rules.flatMap((rule) => ruleFaults(rule, people, providerGroups(stated.login))),
+    ...rules.flatMap((rule) => ruleFaults(rule, members, open)),
   ];
 }
 
@@ -332,6 +333,7 @@ function importFaults(
 function personFaults({ trust }: PeopleSettings, people: readonly Person[]): readonly SchemaFault[] {
   const known = new Map((trust?.keys ?? []).map((key) => [textField(key, 'name'), textField(key, 'person')]));
   const owners = new Map<string, string>();
+  const names = new Set(people.map(({ name }) => name));
   return people.flatMap(({ name, keys = [], identities = [], groups = [], email }, index) => {
     const faults: SchemaFault[] = [];
     const report = (message: string, at: string): unknown =>
@@ -356,7 +358,7 @@ function personFaults({ trust }: PeopleSettings, people: readonly Person[]): rea
     for (const [at, { issuer, subject }] of identities.entries())
       claim(`the login ${JSON.stringify(subject)} of ${JSON.stringify(issuer)}`, `/identities/${at}`);
     // Rules name people and groups in one list, so a group and a person with the same name would be ambiguous.
-    const alike = groups.find((group) => people.some((person) => person.name === group));
+    const alike = groups.find((group) => names.has(group));
     if (alike !== undefined)
       report(`group ${JSON.stringify(alike)} has the same name as a person`, '/groups');
     return faults;
@@ -365,12 +367,10 @@ function personFaults({ trust }: PeopleSettings, people: readonly Person[]): rea
 
 function ruleFaults(
   { from, count, pointer }: { readonly from: readonly string[]; count: number; pointer: string },
-  people: readonly Person[],
+  members: ReadonlyMap<string, readonly Person[]>,
   open: readonly string[],
 ): readonly SchemaFault[] {
-  const nobody = from.findIndex(
-    (name) => !open.includes(name) && !people.some((person) => isAmong(person, [name])),
-  );
+  const nobody = from.findIndex((name) => !members.has(name) && !open.includes(name));
   if (nobody >= 0)
     return [
       {
@@ -378,7 +378,7 @@ function ruleFaults(
         pointer: `${pointer}/from/${nobody}`,
       },
     ];
-  const eligible = people.filter((person) => isAmong(person, from)).length;
+  const eligible = new Set(from.flatMap((name) => members.get(name)?.slice(0, count) ?? [])).size;
   // Only the provider knows how many members its groups have.
   return eligible >= count || from.some((name) => open.includes(name))
     ? []

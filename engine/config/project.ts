@@ -14,7 +14,7 @@ import { settingsDigestsOf } from './binding.ts';
 import { startSeconds } from './delivery.ts';
 import { deployerFaults } from './deployers.ts';
 import { declaredTwice } from './duplicates.ts';
-import { allEnvironments } from './environments.ts';
+import { allEnvironments, findEnvironment, namesOf } from './environments.ts';
 import { exemptionFaults } from './exemptions.ts';
 import { type FileFault, readProjectFile, refuseFaults, schemaFaults } from './file.ts';
 import { inventoryFaults } from './inventory.ts';
@@ -55,17 +55,17 @@ export { type Surroundings, startSeconds };
  * @throws {EngineError} PROJECT_SYNTAX | PROJECT_SCHEMA with one problem, line and column for each fault
  */
 export function readProject(source: Source, reader: YamlReader, surroundings = NO_SURROUNDINGS): Project {
-  const { stated, teamFiles, json } = readResolved(source, reader, surroundings);
+  const { stated, teamFiles, given, json } = readResolved(source, reader, surroundings);
   const project = withServers({
     ...stated,
     environments: stated.environments ?? [],
     unmapped: stated.unmapped ?? 'deny',
     policies: stated.policies ?? [],
-    ...(teamFiles.length > 0 && { teamFiles }),
+    ...(teamFiles !== undefined && { teamFiles }),
     digest: hash('sha256', canonicalBytes(json), 'hex'),
     settingsDigests: settingsDigestsOf(stated),
   });
-  return withSshKeys(project);
+  return withSshKeys(project, given);
 }
 
 /**
@@ -125,11 +125,11 @@ function malformedIn(stated: PlainProject): readonly SchemaFault[] {
   ];
 }
 
-/** Finds an environment by name. @throws {EngineError} ENVIRONMENT_UNKNOWN with the names of all environments */
+/** Finds an environment by its name, or by that of an instance. @throws {EngineError} ENVIRONMENT_UNKNOWN with the names of environments */
 export function environmentNamed(project: Pick<Project, 'environments'>, name: string): Environment {
-  const found = project.environments.find((environment) => environment.name === name);
+  const found = findEnvironment(project, name);
   if (found !== undefined) return found;
-  const known = project.environments.map((environment) => environment.name).join(', ');
+  const known = namesOf(project.environments, name);
   throw new EngineError('ENVIRONMENT_UNKNOWN', `there is no environment ${JSON.stringify(name)}`, {
     hint: known === '' ? 'the Project declares no environments' : `the Project declares: ${known}`,
   });

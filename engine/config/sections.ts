@@ -184,8 +184,12 @@ export interface Environment extends EnvironmentDelivery, EnvironmentProcess {
   readonly failOn?: Severity;
   /** The folders, files and patterns that a check without a path reads for this environment. */
   readonly paths?: readonly string[];
-  /** The names of the other environments. Set in a loaded Project beside `paths`; it is no key of the file. */
+  /** The names of all environments, in one list that they share. Set in a loaded Project beside `paths`; it is no key of the file. */
   readonly siblings?: readonly string[];
+  /** `production` for `pay/production`. Set in a loaded Project with teams, to find `values-production.yaml`; it is no key of the file. */
+  readonly shortName?: string;
+  /** Set if `review/*` was found as `review/42`; it is no key of the file. */
+  readonly instance?: { readonly name: string; readonly namespace?: string };
   /** Files of Helm values for charts that are checked for this environment. Files of `--values` override them. */
   readonly values?: EnvironmentValues;
   /** API versions that charts see in addition to those of Kubernetes, such as `monitoring.coreos.com/v1`. */

@@ -68,7 +68,7 @@ export interface Project extends ProjectDelivery {
   readonly forges?: readonly Forge[];
   /** Limits for one evaluation of a policy that differ from the defaults. */
   readonly limits?: Partial<RegoLimits>;
-  /** The files that `include` has matched, from the working folder. It is no key of the file. */
+  /** The files that `include` has matched, from the working folder. Absent without `include` and `minimums`; it is no key of the file. */
   readonly teamFiles?: readonly string[];
   /** SHA-256 (hex) of the Project's canonical JSON, with plain environments in the place of `include` and `minimums`. */
   readonly digest: string;

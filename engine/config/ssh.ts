@@ -5,7 +5,7 @@ import type { KeyUse } from '../../attest/trust/index.ts';
 import { messageOf } from '../../base/error.ts';
 import { textField } from '../manifest/index.ts';
 import { peopleAmong } from './deployers.ts';
-import { isAmong, type PeopleSettings, type Person, personOfKey } from './people.ts';
+import { type PeopleSettings, type Person, personOfKey } from './people.ts';
 import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
 
@@ -15,38 +15,71 @@ interface RoleSettings extends PeopleSettings {
 }
 
 /** The people and groups that an environment gives a role. */
-const namedIn = ({ approvals = [], breakGlass, reinstate, deployers }: Environment): readonly string[] => [
+const namedIn = ({
+  approvals = [],
+  breakGlass,
+  reinstate,
+  deployers,
+}: Partial<Environment>): readonly string[] => [
   ...[...approvals, breakGlass, reinstate].flatMap((rule) => rule?.from ?? []),
   ...peopleAmong(deployers),
 ];
 
-/**
- * The entries of `waivers.from` that hold in an environment. An entry with a role in some environments holds only there, so the approvers
- * of staging get no say in production. Any other entry, such as a security team, holds everywhere.
- */
-function waiversIn({ waivers, environments }: RoleSettings, own: Environment): readonly string[] {
-  const [here, anywhere] = [namedIn(own), environments.flatMap(namedIn)];
-  return (waivers?.from ?? []).filter((name) => here.includes(name) || !anywhere.includes(name));
-}
-
-/** What a person's roles in one environment need. A deployer asks for waivers, and somebody else grants them. */
-function usesOf(person: Person, project: RoleSettings, environment: Environment): readonly KeyUse[] {
+/** The people and groups that need each use in one environment. A deployer asks for waivers, and somebody else grants them. */
+function holdersIn(
+  { waivers }: RoleSettings,
+  environment: Environment,
+  anywhere: ReadonlySet<string>,
+): readonly (readonly [KeyUse, readonly string[]])[] {
   const { approvals = [], breakGlass, reinstate, deployers } = environment;
   const approvers = approvals.flatMap(({ from }) => from);
-  const holders: readonly (readonly [KeyUse, readonly string[]])[] = [
+  // An entry of `waivers.from` with a role in some environments holds only there, so the approvers of staging get no say in production.
+  // Any other entry, such as a security team, holds everywhere.
+  const granting = waivers?.from.filter((name) => !anywhere.has(name) || namedIn(environment).includes(name));
+  return [
     ['approval', [...approvers, ...(reinstate?.from ?? [])]],
-    ['waiver', project.waivers ? [...waiversIn(project, environment), ...peopleAmong(deployers)] : []],
+    ['waiver', granting ? [...granting, ...peopleAmong(deployers)] : []],
     ['break-glass', breakGlass?.from ?? []],
     ['lock', approvers],
   ];
-  return holders.filter(([, from]) => isAmong(person, from)).map(([use]) => use);
+}
+
+/** The uses that somebody needs in one environment. */
+interface Role {
+  readonly name: string;
+  readonly uses: readonly KeyUse[];
+}
+
+const USES: readonly KeyUse[] = ['approval', 'waiver', 'break-glass', 'lock'];
+
+/** Returns a function that gives a person's roles. It looks them up by the person's names, so a team's people cost nothing elsewhere. */
+function rolesIn(
+  project: RoleSettings,
+  given: readonly Partial<Environment>[],
+): (person: Person) => readonly Role[] {
+  const anywhere = new Set(given.flatMap(namedIn));
+  const grants = project.environments.flatMap((environment, place) =>
+    holdersIn(project, environment, anywhere).flatMap(([use, from]) =>
+      from.map((who) => ({ who, use, place })),
+    ),
+  );
+  const byName = Map.groupBy(grants, ({ who }) => who);
+  return ({ name, groups = [] }) =>
+    [
+      ...Map.groupBy(
+        [name, ...groups].flatMap((who) => byName.get(who) ?? []),
+        ({ place }) => place,
+      ),
+    ]
+      .sort(([a], [b]) => a - b)
+      .map(([place, own]) => ({
+        name: project.environments[place]?.name ?? '',
+        uses: USES.filter((use) => own.some((one) => one.use === use)),
+      }));
 }
 
 /** An entry gives all its uses in all its environments, so environments with other uses get another entry. */
-function entriesOf(person: Person, keys: readonly SshKey[], project: RoleSettings) {
-  const roles = project.environments
-    .map((environment) => ({ name: environment.name, uses: usesOf(person, project, environment) }))
-    .filter(({ uses }) => uses.length > 0);
+function entriesOf(person: Person, keys: readonly SshKey[], roles: readonly Role[]) {
   const groups = [...Map.groupBy(roles, ({ uses }) => uses.join()).values()];
   return keys.flatMap(({ fingerprint, line }) =>
     groups.map((group, index) => ({
@@ -59,14 +92,21 @@ function entriesOf(person: Person, keys: readonly SshKey[], project: RoleSetting
   );
 }
 
-/** Adds what `people[].ssh` stands for to `trust.keys` and `people[].keys`, and drops the comments of the keys. Call `sshFaults` first. */
-export function withSshKeys<P extends RoleSettings>(project: P): P {
+/**
+ * Adds what `people[].ssh` stands for to `trust.keys` and `people[].keys`, and drops the comments of the keys. Call `sshFaults` first.
+ * @param given the roles that the main file gives. A role in a team's file takes nobody's say about waivers away from other teams.
+ */
+export function withSshKeys<P extends RoleSettings>(
+  project: P,
+  given: readonly Partial<Environment>[] = project.environments,
+): P {
   const { people = [], trust = {} } = project;
   if (people.every(({ ssh }) => ssh === undefined)) return project;
+  const rolesOf = rolesIn(project, given);
   const expanded = people.map((person) => {
     if (person.ssh === undefined) return { person, entries: [] };
     const own = person.ssh.map(parseSshKey);
-    const entries = entriesOf(person, own, project);
+    const entries = entriesOf(person, own, rolesOf(person));
     const keys = [...(person.keys ?? []), ...entries.map(({ name }) => name)];
     return { person: { ...person, ssh: own.map(({ line }) => line), keys }, entries };
   });

@@ -68,14 +68,16 @@ export function chartRunsOf(chart: string, options: ChartRunOptions): readonly C
   const chosen = rest === undefined ? environment : undefined;
   // A signed record must list exactly the objects that get applied, so it takes no file that was only guessed to belong to the chart.
   const found = options.mayLack ? options.found : variantsOf(chart);
-  const own = found.filter(({ name }) => isNamedLike(name, chosen?.name));
+  const own = found.filter(({ name }) => isNamedLike(name, chosen?.shortName ?? chosen?.name));
   const sure = own.filter(({ isDoubtful }) => !isDoubtful);
   if (sure.some(({ isLoose }) => !isLoose)) return own.map(runOf);
   // A file in `config/` may give no objects, and the defaults then count.
   if (sure.length > 0) return [{ ...runOf(), isSpare: true }, ...own.map(runOf)];
   if (!options.mayLack) return [runOf()];
   // The values of other environments do not show that this one has any.
-  const real = found.filter(({ name }) => isNamedLike(name, chosen?.name) || !isOfAnother(name, chosen));
+  const real = found.filter(
+    ({ name }) => isNamedLike(name, chosen?.shortName ?? chosen?.name) || !isOfAnother(name, chosen),
+  );
   const others = chosen?.paths === undefined ? found : real;
   const fallbacks = others.length > 0 ? [] : testValuesOf(chart);
   return [
@@ -92,7 +94,7 @@ export function skippedValuesOf(
   rendered: readonly RenderedStream[],
 ): readonly UncheckedPart[] {
   const { environment, settings, found, mayLack } = options;
-  const isOnly = environment !== undefined && (environment.siblings ?? []).length === 0;
+  const isOnly = environment !== undefined && (environment.siblings ?? []).length <= 1;
   if (!mayLack || !isOnly || environment.paths !== undefined || environment.rest !== undefined) return [];
   const isRendered = rendered.some(({ source }) => resolve(source.rendering?.path ?? '') === resolve(chart));
   if (settings.values.length > 0 || found.length === 0 || !isRendered) return [];
@@ -110,7 +112,8 @@ export function skippedValuesOf(
 
 const isOfAnother = (name: string, environment: RenderedFor | undefined): boolean =>
   environment !== undefined &&
-  (tierOf(name) !== undefined || (environment.siblings ?? []).some((other) => isNamedLike(name, other)));
+  (tierOf(name) !== undefined ||
+    (environment.siblings ?? []).some((other) => other !== environment.name && isNamedLike(name, other)));
 
 const RELEASE = 'release-name';
 const RELEASE_MAX = 53;

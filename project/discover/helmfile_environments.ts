@@ -69,10 +69,10 @@ function choose(
 ): readonly string[] {
   if (names.length === 0) return [DEFAULT];
   if (wanted === undefined) return names;
-  const alike = names.filter((name) => isNamedLike(name, wanted.name));
+  const alike = names.filter((name) => isNamedLike(name, wanted.name) || isNamedLike(name, wanted.shortName));
   if (alike.length > 0) return alike;
   // The only environment of a Project lends its rules to everything.
-  if (mayLack && (wanted.siblings ?? []).length === 0) return names;
+  if (mayLack && (wanted.siblings ?? []).length <= 1) return names;
   return names.length === 1 && names[0] === DEFAULT ? names : [];
 }
 

@@ -26,6 +26,8 @@ export type RenderedFor = Pick<Environment, 'name'> & {
       | 'namespacesFrom'
       | 'paths'
       | 'siblings'
+      | 'instance'
+      | 'shortName'
       | 'values'
       | 'kubernetes'
       | 'apiVersions'
@@ -112,10 +114,10 @@ export function statedValues(
 const guardsDefinitions = (environment: RenderedFor | undefined): boolean =>
   environment?.clusterScoped === true && isProtected(environment);
 
-/** The namespace of objects that name none, if the environment has exactly one. */
+/** The namespace of objects that name none, if the environment or its instance has exactly one. */
 export function onlyNamespace(environment: Omit<RenderedFor, 'name'> | undefined): string | undefined {
   const [only, second] = exactNamespaces(environment ?? {}) ?? [];
-  return second === undefined ? only : undefined;
+  return environment?.instance?.namespace ?? (second === undefined ? only : undefined);
 }
 
 /** The versions that the environment states, with further API versions. */

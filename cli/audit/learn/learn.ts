@@ -14,6 +14,7 @@ import { readSource } from '../../../project/files/read.ts';
 import { findInstallation } from '../../../project/installation.ts';
 import { type LedgerLocation, openRows } from '../../../project/ledger/location.ts';
 import { findProject, PROJECT_FILE } from '../../../project/project.ts';
+import { surroundingsOf } from '../../../project/surroundings.ts';
 import { inputsOf } from '../../../reports/rules/known.ts';
 import type { Args } from '../../args.ts';
 import { patchOf } from '../../check/fix/patch.ts';
@@ -115,7 +116,11 @@ function patchFor(
       `${JSON.stringify(file)} cannot be extended`,
       'write deliverers and derived as plain lists without aliases, in UTF-8',
     );
-  readProject({ name: `${file} with the proposed entries`, bytes: Buffer.from(after) }, reader);
+  readProject(
+    { name: `${file} with the proposed entries`, bytes: Buffer.from(after) },
+    reader,
+    surroundingsOf(file, reader),
+  );
   const patch = patchOf(file, [{ before, after }]);
   if (patch !== undefined) return patch;
   note(`apply the patch in the folder of ${JSON.stringify(file)}`);

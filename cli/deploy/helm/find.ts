@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the Helm release of an application that runs, for `--rollback` and `--remove`.
+
 import { listAt, textAt } from '../../../base/json/fields.ts';
 import { splitObjectId } from '../../../engine/delivery/ids.ts';
 import { UsageError } from '../../exit.ts';
 import { namespaceFor } from '../../inputs/schema.ts';
 import type { InCluster, Objects } from '../deployment.ts';
+import { nameInCluster } from '../flags.ts';
 import { isHookObject, only } from '../objects.ts';
 import { openRelease, type Release } from './release.ts';
 
@@ -38,7 +40,7 @@ export async function findRelease(
       'Flux manages the release of this application',
       'add --gitops, and make the same change in Git',
     );
-  const name = args.text('release') ?? mark('annotations', 'meta.helm.sh/release-name') ?? run.application;
+  const name = args.text('release') ?? mark('annotations', 'meta.helm.sh/release-name') ?? nameInCluster(run);
   const namespace =
     mark('annotations', 'meta.helm.sh/release-namespace') ??
     namespaceFor(args, run.environment) ??

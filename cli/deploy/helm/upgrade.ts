@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Installs or upgrades a chart. The request is made for the revision that Helm will create. If the release's last revision already has this
 // chart with these values, the request is made for that revision, so that a repeated `deploy` is the same change.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isSecretId } from '../../../engine/delivery/drift/inspection.ts';
 import { isDefinitionId } from '../../../engine/delivery/ids.ts';
@@ -11,6 +12,7 @@ import { ClusterError } from '../../../kube/error.ts';
 import { UsageError } from '../../exit.ts';
 import { type Writes, write } from '../apply.ts';
 import { type Apply, ApplyError, type Change, type InCluster } from '../deployment.ts';
+import { nameInCluster } from '../flags.ts';
 import { progressOf } from '../follow.ts';
 import { isHookObject, only } from '../objects.ts';
 import type { ProgramResult } from '../program.ts';
@@ -67,7 +69,7 @@ const MISSING_KIND = /no matches for kind|ensure CRDs are installed/;
 export async function renderForRelease(source: ChartSource, run: InCluster): Promise<RenderedChart> {
   const { namespace } = source.job;
   await refuseMissingNamespace(namespace, run);
-  const release = await openRelease(run.args.text('release') ?? run.application, namespace, run);
+  const release = await openRelease(run.args.text('release') ?? nameInCluster(run), namespace, run);
   const history = await release.history();
   const upgrade = {
     run,

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
 import { messageOf } from '../../../base/error.ts';
 import { isRecord } from '../../../base/json/fields.ts';
-import type { Project } from '../../../engine/config/project.ts';
+import type { Environment, Project } from '../../../engine/config/project.ts';
 import { readDocuments } from '../../../engine/manifest/index.ts';
 import { openRenderer, type ValueStep } from '../../../engine/render/index.ts';
 import type { ClusterApi } from '../../../kube/index.ts';
@@ -80,6 +80,12 @@ const asciiJson = (value: object): string =>
     (one) => `\\U${(one.codePointAt(0) ?? 0).toString(16).padStart(8, '0')}`,
   );
 
+/** What the chart reads of an environment. It cannot resolve teams and minimums itself. */
+function outlineOf(environment: Environment): object {
+  const { name, cluster, namespaces, namespaceSelector, namespacesFrom, require } = environment;
+  return { name, cluster, namespaces, namespaceSelector, namespacesFrom, require };
+}
+
 function valuesOf({ settings, files, project }: ChartInputs): object {
   const { image, url, uiUrl, replicas, postgres = project.ledger?.url, hasPassword } = settings;
   const [, repository, tag = '', digest = ''] = /^(.+?)(?::([\w.-]+))?(?:@(.*))?$/.exec(image) ?? [];
@@ -94,6 +100,7 @@ function valuesOf({ settings, files, project }: ChartInputs): object {
     keysInSecret: true,
     project: files.text,
     files: Object.fromEntries([...files.files].map(([name, bytes]) => [name, textOf(name, bytes)])),
+    environments: project.teamFiles && project.environments.map(outlineOf),
     revision: files.revision,
     hosts: url && [new URL(url).hostname],
     ui: uiUrl && { url: uiUrl },

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Installs the server into the cluster. owner.ts finds an earlier installation, and settings.ts its flags. chart.ts renders the objects,
 // keys.ts creates the keys, objects.ts applies, and pods.ts waits for the replicas. print.ts writes the objects for another tool instead.
+
 import { at, textAt } from '../../../base/json/fields.ts';
 import { UsageError } from '../../exit.ts';
+import { storedFiles } from '../files.ts';
 import { CONFIGURATION, NAME, type Place, type Run } from '../place.ts';
 import { waitFor } from '../wait.ts';
 import { renderChart, rightsOf } from './chart.ts';
@@ -36,11 +38,13 @@ export async function clusterPlace(run: Run, out: (text: string) => void): Promi
   let unstored = isNew ? await newKeys(io.now()) : undefined;
   const shown = (keys: Place['keys']): Place['keys'] =>
     keys && settings.isBehindProxy ? { key: keys.key, log: keys.log } : keys;
+  const stored = at(await inNamespace(`configmaps/${NAME}-project`), 'data');
   let applied = earlier?.objects ?? [];
   const verb = args.has('print') ? 'print' : running === undefined ? 'create' : 'update';
   return {
     plan: `${verb} the server in the namespace ${namespace}, from the image ${settings.image}`,
-    installed: textAt(await inNamespace(`configmaps/${NAME}-project`), 'data', 'countersign.yaml'),
+    installed: textAt(stored, 'countersign.yaml'),
+    teamFiles: (pattern) => storedFiles(stored, pattern),
     address: { ...(settings.url && { url: settings.url }), service: `${namespace}/${NAME}` },
     uiUrl: settings.uiUrl ?? 'http://127.0.0.1:8080',
     keys: shown(keysIn((name) => unstored?.[name] ?? secret(name), io.now())),

@@ -49,7 +49,16 @@ export function readInstalled(configMap: unknown): Installed | undefined {
 }
 
 /** The values of the chart that `install` always sets. */
-const OWN_VALUES = ['name', 'project', 'files', 'revision', 'signedProject', 'keysInSecret', 'cluster'];
+const OWN_VALUES = [
+  'name',
+  'project',
+  'files',
+  'environments',
+  'revision',
+  'signedProject',
+  'keysInSecret',
+  'cluster',
+];
 const MOST_REPLICAS = 32;
 /** Removes the setting of an earlier run. */
 const NONE = 'none';

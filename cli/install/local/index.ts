@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `install --local`: runs the server on this machine, with the user's kubeconfig. address.ts finds the address that the API server calls,
 // and process.ts starts and stops the server. The server gets a copy of the Project, so an edit counts only after `install`.
+
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
@@ -14,6 +15,7 @@ import { ownLog, REPORT_FILE, REVISION_FILE, readReport } from '../../../project
 import { keyOf } from '../../../project/keys.ts';
 import { openState, stateKey } from '../../../project/ledger/state.ts';
 import { type LoadedProject, PROJECT_FILE } from '../../../project/project.ts';
+import { teamFiles } from '../../../project/surroundings.ts';
 import { UsageError } from '../../exit.ts';
 import { kubeconfigOptions } from '../../flags/kubeconfig.ts';
 import { hostOf } from '../../io.ts';
@@ -69,6 +71,7 @@ export async function localPlace(run: Run): Promise<Place> {
     plan: `${earlier === undefined ? 'start' : 'update'} the server on this machine, which the cluster calls at ${called}:${port}`,
     installed: configuration === undefined ? undefined : textOf(join(project, PROJECT_FILE)),
     ...(configuration === undefined && { removed: textOf(join(project, PROJECT_FILE)) }),
+    teamFiles: (pattern) => teamFiles(join(project, PROJECT_FILE), pattern),
     address: { url },
     uiUrl: `http://127.0.0.1:${port + 1}`,
     keys,

@@ -42,7 +42,7 @@ export function foundLines({ tools, operators, occupied }: Survey): readonly str
 /** The entries to add. Those that weaken the protection, and a denial of what already runs, require a decision. @throws {UsageError} */
 export async function settleEntries(
   { deliverers, operators, occupied }: Survey,
-  run: Pick<Run, 'args' | 'io'>,
+  run: Pick<Run, 'args' | 'io'> & Partial<Pick<Run, 'found'>>,
 ): Promise<Entries> {
   const { args, io } = run;
   const stated = warnDaysOf(run);
@@ -58,10 +58,18 @@ export async function settleEntries(
   };
   const isDerived =
     operators.derived.length > 0 && (await agrees('Let these operators go on without approvals?'));
+  // A period of warnings may contradict a minimum, and an entry with `$team` stands for many environments.
+  const isComposed = run.found?.project.teamFiles !== undefined;
+  if (isComposed && (stated ?? 0) > 0)
+    throw new UsageError(
+      '--warn-days cannot edit a Project with include or minimums',
+      'write enforceRecord: {mode: warn, denyFrom: DAY} beside "require" in the Project',
+    );
   // No default weakens a namespace that is or was protected, or overrides what the Project states.
   const undecided = occupied.filter(
     ({ environment, isInForce, wasProtected }) =>
-      stated !== undefined || (!isInForce && !wasProtected && environment.enforceRecord === undefined),
+      stated !== undefined ||
+      (!isComposed && !isInForce && !wasProtected && environment.enforceRecord === undefined),
   );
   const question = 'Only warn for a week, so that what runs can be approved before anything is denied?';
   const days = undecided.length === 0 ? 0 : (stated ?? ((await agrees(question)) ? WEEK : 0));

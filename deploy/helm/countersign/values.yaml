@@ -31,6 +31,8 @@ signedProject:
 files: {}
 # Set by countersign install: a digest of "project" and "files". The server reloads at once when it changes, and reports it in its Secret.
 revision: ""
+# Set by countersign install: the environments of a Project with include or minimums, which the chart cannot resolve itself.
+environments: []
 # The parameters of the rules of "baseline", by rule. Only without a Project, because a Project has its own.
 parameters: {}
 # The name of this cluster, if environments of the Project name a cluster.

@@ -34,8 +34,10 @@ export interface MainFile extends PlainProject {
 
 export interface ResolvedProject {
   readonly stated: PlainProject;
-  /** The names of the teams' files. */
-  readonly teamFiles: readonly string[];
+  /** The names of the teams' files. Undefined without `include` and `minimums`. */
+  readonly teamFiles: readonly string[] | undefined;
+  /** The entries and minimums of the main file, for each environment. */
+  readonly given: readonly Partial<Environment>[];
   /** Where the value at a pointer into `stated` is written. */
   readonly originOf: (pointer: string) => Origin;
 }
@@ -80,7 +82,8 @@ export function resolveProject(
   );
   return {
     stated: plain.environments === undefined ? plain : { ...plain, environments },
-    teamFiles: ofTeams.files,
+    teamFiles: include.length + minimums.length > 0 ? ofTeams.files : undefined,
+    given: [...given, ...[...floors.values()].flat().map(({ values }) => values)],
     originOf: originsIn(file, places, merged),
   };
 }

@@ -4,6 +4,7 @@
 // also gathers each environment's signed statements and required attestations.
 
 import { statSync } from 'node:fs';
+import { firstFew } from '../../../base/text.ts';
 import type { StatementFile } from '../../../engine/approvals/index.ts';
 import { settingsDigestOf } from '../../../engine/config/binding.ts';
 import { environmentOfNamespace } from '../../../engine/config/namespaces.ts';
@@ -83,13 +84,18 @@ export function policyLoader(
       published,
       compilations,
       loads,
-      writtenMs: statSync(file ?? PROJECT_FILE, { throwIfNoEntry: false })?.mtimeMs,
+      writtenMs: lastWritten([file ?? PROJECT_FILE, ...(found?.project.teamFiles ?? [])]),
     });
     lastLoads = loads;
     for (const warning of warnings) warn(warning);
     for (const text of notes) note(text);
     return loaded;
   };
+}
+
+function lastWritten(files: readonly string[]): number | undefined {
+  const times = files.flatMap((file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? []);
+  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /** The inputs of one load, and the messages that it collects. */
@@ -105,7 +111,7 @@ interface LoadContext {
   readonly compilations: Compilations;
   /** The versions that the server has had, by environment. This load adds its own. */
   readonly loads: Map<string, readonly Load[]>;
-  /** When the file of the Project was last written. */
+  /** When a file of the Project was last written. */
   readonly writtenMs: number | undefined;
   readonly found: LoadedProject | undefined;
   readonly now: () => Date;
@@ -267,7 +273,7 @@ function describeProject(project: Project, { projectFile, environment: name }: P
     ];
     return `${JSON.stringify(environment)} (${objects.length === 0 ? 'nothing' : objects.join(', ')})`;
   });
-  return `Project ${JSON.stringify(file)}: environments ${environments.join(', ') || 'none'}; unmapped: ${project.unmapped}`;
+  return `Project ${JSON.stringify(file)}: environments ${firstFew(environments, 30) || 'none'}; unmapped: ${project.unmapped}`;
 }
 
 /** Compiles the rules of one environment, and adds its valid signed statements, such as waivers and approvals (`standing`). */

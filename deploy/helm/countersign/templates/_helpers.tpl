@@ -55,7 +55,7 @@ networking.k8s.io: [ingresses, networkpolicies]
 {{- /* Not empty if an environment of this cluster requires a record. The chart cannot read a signed Project, so that one always counts. */ -}}
 {{- define "countersign.isProtected" -}}
 {{- if (.Values.signedProject).reference }}true{{ end }}
-{{- range (.Values.project | default "" | fromYaml).environments }}
+{{- range .Values.environments | default (.Values.project | default "" | fromYaml).environments }}
 {{- if and (has "record" (.require | default list)) (or (not .cluster) (eq (toString .cluster) (toString $.Values.cluster))) }}true{{ end }}
 {{- end }}
 {{- end }}
@@ -66,7 +66,7 @@ networking.k8s.io: [ingresses, networkpolicies]
 {{- range (.Values.signedProject).namespaceLists }}
 {{- $_ := set $reads.configMaps .namespace (append (get $reads.configMaps .namespace | default list) .name | uniq) }}
 {{- end }}
-{{- range (.Values.project | default "" | fromYaml).environments }}
+{{- range .Values.environments | default (.Values.project | default "" | fromYaml).environments }}
 {{- if or (not .cluster) (eq (toString .cluster) (toString $.Values.cluster)) }}
 {{- if hasKey . "namespaceSelector" }}{{ $_ := set $reads "namespaces" true }}{{ end }}
 {{- with (.namespacesFrom).configMap }}

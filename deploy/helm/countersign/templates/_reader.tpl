@@ -66,7 +66,7 @@ Otherwise they are those that the Project names exactly. readBack.namespaces add
 */ -}}
 {{- define "countersign.readNamespaces" -}}
 {{- $environments := list }}
-{{- range (.Values.project | default "" | fromYaml).environments }}
+{{- range .Values.environments | default (.Values.project | default "" | fromYaml).environments }}
 {{- if or (not .cluster) (eq (toString .cluster) (toString $.Values.cluster)) }}{{ $environments = append $environments . }}{{ end }}
 {{- end }}
 {{- $named := (.Values.readBack).namespaces | default list }}

@@ -2,7 +2,7 @@
 {{- $project := .Values.project | default "" | fromYaml }}
 {{- $signed := .Values.signedProject | default dict }}
 {{- $environments := list }}
-{{- range $project.environments }}
+{{- range .Values.environments | default $project.environments }}
 {{- if or (not .cluster) (eq (toString .cluster) (toString $.Values.cluster)) }}{{ $environments = append $environments . }}{{ end }}
 {{- end }}
 

@@ -22,6 +22,9 @@
 {{- if hasKey $files "countersign.yaml" }}
 {{- fail "files must not contain countersign.yaml: set the value project instead" }}
 {{- end }}
+{{- if and (or $project.include $project.minimums) (or .Values.warnOnly (not .Values.environments)) }}
+{{- fail "the chart cannot resolve include and minimums: set project to the output of countersign render countersign.yaml, or use countersign install" }}
+{{- end }}
 {{- range $project.environments }}
 {{- if and .cluster (not $.Values.cluster) }}
 {{- fail (printf "cluster is missing, and the environment %q of the Project belongs to the cluster %q: set cluster to the name of this cluster" .name .cluster) }}
