@@ -27,6 +27,8 @@ async function resultOf(
     }
     case 'requests':
       return inside.requests.list();
+    case 'evidence':
+      return inside.evidence.all();
     case 'requestContent':
       return inside.requests.content(call.environment, call.set);
     case 'reread':

@@ -19,7 +19,7 @@ export interface ServerLinkOptions {
   readonly healthOf: (vitals: CallResults['vitals']) => readonly HealthCheck[];
 }
 
-/** `vitals` (metrics) and `requests` are cached for a second, and signed statements (`published`) and bundles (`sets`) until they change. */
+/** `vitals` (metrics), `requests` and `evidence` are cached for a second, and signed statements (`published`) and bundles (`sets`) until they change. */
 export function openServerLink({ post, updates, recordKey, healthOf }: ServerLinkOptions): ServerLink {
   const call = <One extends ServerCall>(request: One): Promise<CallResults[One['method']]> =>
     new Promise((resolve, reject) => {
@@ -37,6 +37,7 @@ export function openServerLink({ post, updates, recordKey, healthOf }: ServerLin
     published: cacheResult(() => call({ method: 'published' })),
     sets: cacheResult(() => call({ method: 'sets' })),
     requests: cacheResult(() => call({ method: 'requests' }), VITALS_MS),
+    evidence: cacheResult(() => call({ method: 'evidence' }), VITALS_MS),
     contents: openLruCache<() => Promise<CallResults['requestContent']>>(CACHED_BUNDLES),
     bundles: openLruCache<() => Promise<CallResults['approvedSet']>>(CACHED_BUNDLES),
   });
@@ -55,6 +56,7 @@ export function openServerLink({ post, updates, recordKey, healthOf }: ServerLin
       return bundle();
     },
     requests: () => current.requests(),
+    evidence: () => current.evidence(),
     requestContent(environment, set) {
       const [{ contents }, key] = [current, `${set} ${environment}`];
       const content =

@@ -5,6 +5,7 @@ import type { SigstoreBundle } from '../../attest/index.ts';
 import type { StatementFile } from '../../engine/approvals/index.ts';
 import type { ApprovedSet } from '../../engine/delivery/bundle/set.ts';
 import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
+import type { PromotionEvidence } from '../../engine/process/facts.ts';
 import type { ContextOptions } from '../../kube/kubeconfig.ts';
 import type { Host } from '../../project/host.ts';
 import type { Installation } from '../../project/installation.ts';
@@ -41,7 +42,7 @@ export interface SiteData {
 /**
  * The methods that the web UI can call in the main thread, each with its result: metrics (`vitals`), signed statements (`published`),
  * change bundles without content (`sets`) or one with it (`approvedSet`), and the same for the `requests` of `deploy`.
- * `reread` reloads the statements.
+ * `evidence` is the last known one for promotions, and `reread` reloads the statements.
  */
 export interface CallResults {
   readonly vitals: Vitals;
@@ -49,6 +50,7 @@ export interface CallResults {
   readonly sets: readonly PublishedSet[];
   readonly approvedSet: ApprovedSet | undefined;
   readonly requests: readonly ChangeSummary[];
+  readonly evidence: PromotionEvidence;
   readonly requestContent: RequestContent | undefined;
   readonly reread: undefined;
   readonly vouchForLogin: string;
@@ -56,7 +58,7 @@ export interface CallResults {
 }
 
 export type ServerCall =
-  | { readonly method: 'vitals' | 'published' | 'sets' | 'requests' | 'reread' }
+  | { readonly method: 'vitals' | 'published' | 'sets' | 'requests' | 'evidence' | 'reread' }
   | { readonly method: 'requestContent'; readonly environment: string; readonly set: string }
   | { readonly method: 'approvedSet'; readonly record: string }
   | { readonly method: 'vouchForLogin'; readonly text: string }

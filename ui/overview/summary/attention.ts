@@ -45,7 +45,7 @@ export function attentionOf(
     ...incomplete.map((text) => ({ state: 'unknown' as const, text, href: HEALTH })),
     ...ofEndlessFreezes(environments),
     // Production comes last among the environments, and first here.
-    ...environments.toReversed().flatMap(ofDrift),
+    ...ofAllDrift(environments.toReversed()),
     ...ofExceptions(exceptions, options),
     ...ofErrors(site, options),
     ...ofWaiting(environments, options),
@@ -119,9 +119,33 @@ const ofHeld = ({ name, changes }: EnvironmentState): readonly Attention[] =>
       href: ADDRESSES.change(name, change.set),
     }));
 
+/** Equal items of more environments than this become one. */
+const MOST_ALIKE = 5;
+
+/** The items for drift. A server that loses its cluster knows nothing in hundreds of environments, for one reason. */
+function ofAllDrift(environments: readonly EnvironmentState[]): readonly Attention[] {
+  const unknown = Map.groupBy(
+    environments.filter((one) => one.drift?.state === 'unknown' && ofDrift(one).length > 0),
+    ({ drift }) => drift?.text,
+  );
+  return environments.flatMap((one) => {
+    const alike = unknown.get(one.drift?.text) ?? [];
+    if (alike.length <= MOST_ALIKE) return ofDrift(one);
+    return one === alike[0]
+      ? ofDrift(
+          one,
+          namesText(
+            alike.map(({ name }) => name),
+            'and',
+          ),
+        )
+      : [];
+  });
+}
+
 /** An item for drift. Unknown drift gets one only where a webhook has signed statements, because it should then know. */
-function ofDrift(environment: EnvironmentState): readonly Attention[] {
-  const { name, drift } = environment;
+function ofDrift(environment: EnvironmentState, name = environment.name): readonly Attention[] {
+  const { drift } = environment;
   const isUnknown = drift?.state === 'unknown' && (drift.clusters ?? []).length > 0;
   if (drift === undefined || (drift.state !== 'differs' && !isUnknown)) return [];
   const text = `In ${name}: ${drift.text.replace(/^Drift/, 'drift')}`;
