@@ -31,6 +31,10 @@ export const canLiftInRole =
     canLiftFreezes(approval, freezes) ||
     !rules.some(({ role, lifts }) => role === approval.role && lifts?.includes('freezes'));
 
+/** What a person is told before they sign a lift. An approval names its role, and not the finding that they saw. */
+export const LIFT_SCOPE =
+  'it counts for all that the role can lift until it expires, and the record names you';
+
 /** Such as `the freeze and the promotion`. */
 export const liftsText = (lifts: readonly Liftable[]): string =>
   lifts.map((word) => (word === 'freezes' ? 'the freeze' : 'the promotion')).join(' and ');

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Says which soaks, metrics and freezes hold a checked change back now, for its stage and for the status of its decision.
 import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
-import { shortTime } from '../../engine/process/findings.ts';
 import { freezesAt } from '../../engine/process/freeze.ts';
 import { FREEZE_RULE, liftedAs } from '../../engine/process/rules.ts';
 import { awaitedOf, freezeObstacle, notBeforeOf, obstaclesAmong } from '../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
+import { momentText } from '../../reports/html/parts/time.ts';
 import type { ApprovalState, Site } from '../site/index.ts';
 
 export interface Hold {
@@ -27,7 +27,7 @@ export function holdOf(
     request?.state === 'waiting' ? request : byRecord(site, decision, roles);
   const [first, ...others] = new Set(waitsFor.map(({ rule }) => rule));
   if (first === undefined) return undefined;
-  const from = notBefore === undefined ? '' : `, and can pass from ${shortTime(notBefore)}`;
+  const from = notBefore === undefined ? '' : `, and can pass from ${momentText(new Date(notBefore))}`;
   return {
     rules: [first, ...others],
     ...(notBefore !== undefined && { notBefore }),

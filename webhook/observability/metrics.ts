@@ -28,7 +28,7 @@ export interface Metrics {
   /** Counts a write of a Kubernetes event, or an event that had no room in the queue. */
   readonly event: (result: 'written' | 'failed' | 'dropped') => void;
   /** Counts an answered request to `/v1/check`, where a CI job has a set of objects evaluated. */
-  check(verdict: AdmissionSample['verdict']): void;
+  check(verdict: AdmissionSample['verdict'] | 'pending'): void;
   /** Counts a failure or a refused request by its error code. */
   failure(code: string): void;
   append(result: 'appended' | 'failed'): void;

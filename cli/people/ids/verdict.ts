@@ -8,7 +8,7 @@ import type { Liftable } from '../../../engine/config/process.ts';
 import { isOpenRole } from '../../../engine/delivery/request/roles.ts';
 import { shortTime } from '../../../engine/process/findings.ts';
 import { freezesAt } from '../../../engine/process/freeze.ts';
-import { freezeObstacle, liftsFor, liftsText } from '../../../engine/process/waiting.ts';
+import { freezeObstacle, LIFT_SCOPE, liftsFor, liftsText } from '../../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../../engine/record/predicate.ts';
 import { APPROVAL_DAYS, approvalDraft, rejectionDraft } from '../../../project/people/drafts.ts';
 import { type ExitCode, UsageError } from '../../exit.ts';
@@ -68,7 +68,7 @@ export async function approveChange(
   const endMs = Date.parse(extras.expires ?? '') || io.now().getTime() + APPROVAL_DAYS * 86_400_000;
   if (lifts !== undefined)
     io.err(
-      `warning: this is an exception: as ${JSON.stringify(role)} you lift ${liftsText(lifts)} for change ${id}\n`,
+      `warning: this is an exception: as ${JSON.stringify(role)} you lift ${liftsText(lifts)} for change ${id}; ${LIFT_SCOPE}\n`,
     );
   else if (change.notBefore !== undefined && Date.parse(change.notBefore) > endMs)
     io.err(

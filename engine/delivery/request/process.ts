@@ -82,16 +82,16 @@ export const haveFreezesChanged = (
 
 /** How the soaks of a change differ from those of its check. Undefined if they are the same. */
 export function soakNews(
-  { process }: RequestedChange,
+  { process: seen }: RequestedChange,
   { environment: { name, promotion: rule }, evidence, now }: ProcessFacts,
 ): 'finished' | 'changed' | undefined {
-  if (rule === undefined || process === undefined || process.images.length === 0) return undefined;
-  const images = promotedImages(process.images, evidence(process.images), {
+  if (rule === undefined || seen === undefined || seen.images.length === 0) return undefined;
+  const images = promotedImages(seen.images, evidence(seen.images), {
     environment: name,
     rule,
     time: now,
   });
-  if (soaksKey(images) === process.soaks) return undefined;
+  if (soaksKey(images) === seen.soaks) return undefined;
   return images.every(hasSoaked) ? 'finished' : 'changed';
 }
 

@@ -16,9 +16,12 @@ export const dayText = (date: Date): string => `${date.getUTCDate()} ${MONTHS[da
 export function timePart(moment: Moment): Html {
   const date = new Date(moment);
   if (Number.isNaN(date.getTime())) return html`${String(moment)}`;
-  const stamp = date.toISOString();
-  return html`<time datetime="${stamp}" data-local>${dayText(date)} ${date.getUTCFullYear()}, ${stamp.slice(-13, -8)} UTC</time>`;
+  return html`<time datetime="${date.toISOString()}" data-local>${momentText(date)}</time>`;
 }
+
+/** Such as `17 Dec 2026, 16:00 UTC`. */
+export const momentText = (date: Date): string =>
+  `${dayText(date)} ${date.getUTCFullYear()}, ${date.toISOString().slice(-13, -8)} UTC`;
 
 /** A length of time in whole units, rounded down: `5 min`, `26 h`, `3 days`. */
 export function durationText(ms: number): string {

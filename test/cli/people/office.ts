@@ -72,7 +72,9 @@ export async function openOffice(more: object = {}) {
     ...{ waivers: { from: ['approvers'] }, people, ...more },
   };
   const file = path('countersign.yaml');
-  const start = () => openServerAt({ project: file, state: path('state') });
+  let aheadMs = 0;
+  const now = (): Date => new Date(Date.now() + aheadMs);
+  const start = () => openServerAt({ project: file, state: path('state'), now });
   writeFileSync(path('main.rego'), RULES);
   writeFileSync(file, JSON.stringify(stated));
   // The first start creates the keys that `server` names.
@@ -87,7 +89,7 @@ export async function openOffice(more: object = {}) {
   const world = (name: string): Partial<Io> => ({
     env: name === 'bob' ? withAgent : ENV,
     homeDirectory: path(name),
-    now: () => new Date(),
+    now,
   });
   function contextOf(environment: string) {
     const argv = ['--project', own, '--env', environment];
@@ -96,6 +98,11 @@ export async function openOffice(more: object = {}) {
   return {
     path,
     contextOf,
+    now,
+    /** Moves the clock of the server and the commands. */
+    pass(ms: number): void {
+      aheadMs += ms;
+    },
     /** Starts the real program as bob. */
     launch: (argv: readonly string[]) =>
       spawn(process.execPath, [LAUNCHER, ...argv, '--project', own], {

@@ -3,10 +3,11 @@
 // and shows the command that signs the same in a terminal.
 import { commandLine } from '../../../base/escape/shell.ts';
 import { requiredRules } from '../../../engine/approvals/index.ts';
-import { liftsText } from '../../../engine/process/waiting.ts';
+import { LIFT_SCOPE, liftsText } from '../../../engine/process/waiting.ts';
 import { APPROVAL_DAYS, BREAK_GLASS_HOURS } from '../../../project/people/drafts.ts';
 import {
   areaField,
+  capitalised,
   commandPart,
   fold,
   hiddenField,
@@ -120,7 +121,7 @@ function answerPart(
     .filter((one) => lifting.has(one))
     .map(
       (one) =>
-        html`<p class="notice">${mark('warn', 'An exception:')} your approval as ${one} lifts ${lifting.get(one)} for this change. The record names you for it.</p>`,
+        html`<p class="notice">${mark('warn', 'An exception:')} an approval as ${one} lifts ${lifting.get(one)} for this change. ${capitalised(LIFT_SCOPE)}.</p>`,
     );
   const isEarly = Date.parse(change.notBefore ?? '') > site.host.now().getTime() + APPROVAL_DAYS * 86_400_000;
   const effect = html`<p><small>You sign on the next page. An approval lasts ${APPROVAL_DAYS} days and lifts no ${exceptions.length > 0 ? 'other ' : ''}finding.${isEarly ? ' It would expire before the change can pass, and be asked for again.' : ''} A rejection counts until you revoke it.</small></p>`;

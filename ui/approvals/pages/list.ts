@@ -188,6 +188,6 @@ function nonePart(site: Site): Part {
       html`No environment requires approvals. To ask for them, set <code>approvals</code> for an environment in the Project, and start the server with <code>--project</code>.`,
     );
   return emptyPart(
-    html`A change appears here when its check lacks only approvals. The check must write to this ledger, for example with <code>check --server</code>. To ask for a waiver, open a <a href="${ADDRESSES.decisions({ verdict: 'deny' })}">denied decision</a>.`,
+    html`A change appears here when its check lacks only approvals or time. The check must write to this ledger, for example with <code>check --server</code>. To ask for a waiver, open a <a href="${ADDRESSES.decisions({ verdict: 'deny' })}">denied decision</a>.`,
   );
 }

@@ -268,7 +268,9 @@ async function record(
 ): Promise<RequestedChange> {
   const denial = deniedBy(result);
   const { decision, titles, restsOn = [], requested } = result;
-  const statements = checks.statementsBehind(restsOn).map((bytes) => Buffer.from(bytes).toString('base64'));
+  const statements = checks
+    .statementsBehind(restsOn, result.evidence)
+    .map((bytes) => Buffer.from(bytes).toString('base64'));
   const signed = await checks.record(result);
   // A replica that sees the release then waits until all have read the change bundle.
   if (decision.verdict === 'allow') await replicas.announce();

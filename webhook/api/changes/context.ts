@@ -4,7 +4,6 @@ import { hash } from 'node:crypto';
 import type { Signer } from '../../../attest/sign/key.ts';
 import { type Identity, mayDeploy } from '../../../engine/config/deployers.ts';
 import { environmentAnywhere } from '../../../engine/config/environments.ts';
-import type { Environment } from '../../../engine/config/project.ts';
 import { personOfSshKey } from '../../../engine/config/ssh.ts';
 import type { RequestedChange } from '../../../engine/delivery/request/request.ts';
 import { waitsFor } from '../../../engine/delivery/request/roles.ts';
@@ -12,7 +11,6 @@ import { type RequestFacts, statusOf } from '../../../engine/delivery/request/st
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import { personOfToken } from '../../../project/people/standing.ts';
-import type { ServerEvidence } from '../../../project/process/source.ts';
 import type { Deliveries } from '../../delivery/index.ts';
 import { WebhookError } from '../../error.ts';
 import type { Log } from '../../observability/log.ts';
@@ -36,11 +34,8 @@ export interface ChangesOptions {
     | 'readTimelines'
     | 'readOwnSource'
     | 'anticipate'
-  > & {
-    readonly evidence?: Pick<ServerEvidence, 'known'> & {
-      want(environment: Environment, images: readonly string[]): void;
-    };
-  };
+    | 'evidence'
+  >;
   /** Puts the statements that the record sources hold into force. */
   readonly useStatements: () => Promise<void>;
   readonly pageOf: (environment: string, set: string) => string | undefined;
@@ -94,11 +89,11 @@ export function factsOf(name: string, context: ChangesContext): RequestFacts {
       return isSame && mayDeploy(project, environment, identity);
     },
     evidence: (images) => {
-      deliveries.evidence?.want(
+      deliveries.evidence.want(
         environment,
         images.flatMap(({ digest }) => digest ?? []),
       );
-      return deliveries.evidence?.known(environment) ?? { applied: [], revoked: [] };
+      return deliveries.evidence.known(environment);
     },
     binding: rules.binding,
     duty: rules.standing?.approvals,

@@ -5,8 +5,11 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { AttestError } from '../../../attest/index.ts';
 import { type TokenUses, useOnce } from '../../../attest/tokens/index.ts';
 import { failureOf } from '../../../base/error.ts';
+import { at } from '../../../base/json/fields.ts';
+import { parseJson } from '../../../base/json/parse.ts';
 import type { Identity } from '../../../engine/config/deployers.ts';
 import { EngineError } from '../../../engine/index.ts';
+import { obstaclesAmong, onlyWaits } from '../../../engine/process/waiting.ts';
 import { WebhookError } from '../../error.ts';
 import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
@@ -133,7 +136,7 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
         page: options.pageOf?.(decision.id),
         ...warningsField(options.warnings(true)),
       };
-      metrics.check(decision.verdict);
+      metrics.check(isHeldBack(decision, evaluated.statement) ? 'pending' : decision.verdict);
       log({
         level: decision.basis === 'break-glass' ? 'warn' : 'info',
         event: 'check',
@@ -232,6 +235,10 @@ export function openCheckEndpoint(options: CheckEndpointOptions): CheckEndpoint 
     },
   };
 }
+
+/** Whether a denial only waits, and for its process among others. One that lacks only approvals has always been counted as `deny`. */
+const isHeldBack = ({ findings }: CheckResult['decision'], statement: string): boolean =>
+  obstaclesAmong(findings).length > 0 && onlyWaits(at(parseJson(statement), 'predicate'));
 
 /** The HTTP status for an error: 422 for faulty input, 503 if the ledger, a key or the server is unavailable, 504 for a timeout. */
 export function httpStatusOf(error: unknown): number {
