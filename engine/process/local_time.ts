@@ -24,7 +24,7 @@ export function isTimeZone(name: string): boolean {
 function offsetAt(ms: number, timeZone: string): number {
   if (timeZone === 'UTC') return 0;
   const [, sign, hours = 0, minutes = 0] =
-    /GMT([-+−])(\d\d):(\d\d)/.exec(formatOf(timeZone).format(ms)) ?? [];
+    /GMT([-+\u2212])(\d\d):(\d\d)/.exec(formatOf(timeZone).format(ms)) ?? [];
   return (sign === '+' ? 1 : -1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
 }
 
