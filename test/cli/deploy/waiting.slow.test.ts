@@ -114,7 +114,7 @@ describe('a freeze', () => {
     const office = await openWith({ freezes: freezeIn(-1, 2).freezes });
     const { id } = await deploy(office, configMap('web'));
     expect((await office.as('dave', ['approve'])).out).toMatch(
-      /you can lift the freeze as "release"[^]*--role release/,
+      /you can lift the freeze as "release".*--role release/s,
     );
     const unsure = await office.as('carol', ['approve', id]);
     expect([unsure.exit, /choose one: .*/.exec(unsure.err)?.[0]]).toEqual([
@@ -242,7 +242,7 @@ describe('a promotion', () => {
     await run(2);
     const { id, exit, notBefore } = await deploy(office, WEB);
     expect([exit, notBefore]).toEqual([7, undefined]);
-    expect((await office.as('dave', ['approve', id])).out).toMatch(/dave lifts the promotion[^]*is released/);
+    expect((await office.as('dave', ['approve', id])).out).toMatch(/dave lifts the promotion.*is released/s);
     expect(await deploy(office, pod('registry.example/web:2'))).toMatchObject({ exit: 1, state: 'denied' });
   });
 
