@@ -26,9 +26,9 @@ import { exemptUntil } from './decide/exempt.ts';
 import type { Finding } from './decide/finding.ts';
 import { uncheckedFindings } from './decide/parts.ts';
 import { reviewDeletes } from './deletes.ts';
-import { type ReviewedObject, reviewObject } from './object.ts';
+import { type ObjectContext, type ReviewedObject, reviewObject } from './object.ts';
 import { oldOf, redactorFor } from './previous.ts';
-import { hindrancesOf, processFindings, processOutcome } from './process.ts';
+import { hindrancesOf, processFindings, processOutcome, promotionByObject } from './process.ts';
 import {
   codesOf,
   type EnvironmentRules,
@@ -150,8 +150,14 @@ function reviewWith(
   });
   const withSet = reviewSet(rules, change.documents, inputOptions, time);
   const about = { rules, change, inputOptions, time, statements, withSet, unmapped };
+  const partOf = state.promotion && promotionByObject(state.promotion);
+  const aboutOne = (document: Document): ObjectContext => {
+    if (partOf === undefined) return about;
+    const own = contextOf(rules, change, time, { ...state, promotion: partOf(document) });
+    return { ...about, inputOptions: { ...inputOptions, context: own } };
+  };
   const reviewed = change.documents.map((document, index) => {
-    const one = reviewObject(document, about);
+    const one = reviewObject(document, aboutOne(document));
     // A document of a large input (`isHeld`) is read from its file again on each use, so its digest is computed while it is in memory.
     if (document.isHeld === true && change.operation !== 'DELETE') listedDigest(document);
     onProgress?.(index + 1, change.documents.length);

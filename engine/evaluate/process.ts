@@ -19,6 +19,31 @@ export const hindrancesOf = ({ promotion, freezes = [] }: ProcessState, { proces
     ? { promotion: false, freezes: [] }
     : { promotion: promotion !== undefined && !isPromoted(promotion), freezes };
 
+/**
+ * Returns a function that gives the part of a promotion that is about one object: its images, and the metrics of the workloads that ran
+ * them. With the whole promotion in the input of each object, the work would grow with the square of a set's size.
+ */
+export function promotionByObject(promotion: Promotion): (document: Document) => Promotion {
+  const byRef = new Map(promotion.images.map((image) => [image.ref, image]));
+  const byWorkload = Map.groupBy(
+    promotion.metrics,
+    ({ environment, workload }) => `${environment}\n${workload}`,
+  );
+  return (document) => {
+    const images = [...new Set(imagesOf(document).flatMap(({ ref }) => byRef.get(ref) ?? []))];
+    const workloads = images
+      .flatMap(({ soaks }) => soaks)
+      .flatMap((soak) =>
+        soak.state === 'finished' ? soak.workloads.map((id) => `${soak.environment}\n${id}`) : [],
+      );
+    return {
+      ...promotion,
+      images,
+      metrics: [...new Set(workloads)].flatMap((key) => byWorkload.get(key) ?? []),
+    };
+  };
+}
+
 interface ProcessContext {
   readonly change: Change;
   readonly state: ProcessState;
@@ -55,6 +80,7 @@ function soakFindings(
   { change, addLocations }: ProcessContext,
 ): readonly Finding[] {
   const open = new Map(promotion.images.map((image) => [image.ref, soakFinding(image, promotion, rules)]));
+  if ([...open.values()].every((finding) => finding === undefined)) return [];
   return change.documents.flatMap((document) => {
     const found = imagesOf(document).flatMap(({ ref, path }) => {
       const finding = open.get(ref);

@@ -79,11 +79,15 @@ function secondVersion(
   };
 }
 
-/** How many of the required approvals a set has. */
+/** How many of the required approvals a set has. Those in a role with `lifts` add less than one, so they only decide a tie. */
 function countedOf(duty: ApprovalRequirement, context: Parameters<typeof countApprovals>[1]): number {
   const { required, got } = countApprovals(duty, context);
-  return required.reduce(
-    (sum, { role, count }) => sum + Math.min(count, got.filter((one) => one.role === role).length),
-    0,
+  const filled = (rules: typeof required): number =>
+    rules.reduce(
+      (sum, { role, count }) => sum + Math.min(count, got.filter((one) => one.role === role).length),
+      0,
+    );
+  return (
+    filled(required) + filled(duty.rules.filter(({ lifts }) => lifts !== undefined)) / (duty.given.length + 1)
   );
 }
