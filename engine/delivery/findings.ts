@@ -2,6 +2,7 @@
 // The findings of the delivery check, which admits only objects that a signed record approves. The rule of a denial names the step that
 // failed, such as `delivery.content`.
 
+import { requiredRules } from '../approvals/lifts.ts';
 import type { OnCallAct } from '../config/on_call.ts';
 import type { Environment } from '../config/project.ts';
 import { enforcementAt } from '../evaluate/decide/enforcement.ts';
@@ -72,14 +73,27 @@ export const rollbackWarning = (set: ApprovedSet, from: string): DeliveryFinding
   controls: [],
 });
 
+const SET_REQUIRE = 'not checked here: set "require: [policy, record]" in the Project';
+
 /** The warning for an environment whose approvals count only in the pipeline. */
 export const UNCHECKED_APPROVALS: DeliveryFinding = {
   rule: 'delivery.unchecked',
   result: 'warn',
-  message: 'approvals are not checked here: set "require: [policy, record]" in the Project',
+  message: `approvals are ${SET_REQUIRE}`,
   severity: 'medium',
   controls: [],
 };
+
+/** The warning for an environment without `require`, if it has approvals or a promotion. */
+export function uncheckedWarning({
+  require,
+  approvals,
+  promotion,
+}: Environment): DeliveryFinding | undefined {
+  if (require !== undefined) return undefined;
+  if (approvals?.length === 0 || requiredRules(approvals).length > 0) return UNCHECKED_APPROVALS;
+  return promotion && { ...UNCHECKED_APPROVALS, message: `the promotion is ${SET_REQUIRE}` };
+}
 
 /** A record has room for this many differences, and an admission response shows fewer. */
 const MOST_DIFFERENCES = 100;

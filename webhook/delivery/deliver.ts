@@ -10,7 +10,7 @@
 import { isProtected } from '../../engine/config/delivery.ts';
 import type { Environment } from '../../engine/config/project.ts';
 import type { WriteRequest } from '../../engine/delivery/actor/index.ts';
-import { passed, UNCHECKED_APPROVALS } from '../../engine/delivery/findings.ts';
+import { passed, uncheckedWarning } from '../../engine/delivery/findings.ts';
 import { type Gate, gateOf } from '../../engine/delivery/gitops/index.ts';
 import { hasFreezes } from '../../engine/delivery/guarded.ts';
 import { liveSets } from '../../engine/delivery/live.ts';
@@ -30,11 +30,11 @@ export interface DeliveryCheckContext extends WriteCheckContext {
   readonly place: (namespace: string | undefined) => Promise<Placement | undefined>;
 }
 
-/** The warning for an environment that has `approvals` but no `require`, so that admissions do not check the approvals. */
-export const uncheckedApprovalsWarning = (environment: Environment | undefined): DeliveryCheck | undefined =>
-  environment?.approvals !== undefined && environment.require === undefined
-    ? { delivery: { findings: [UNCHECKED_APPROVALS] } }
-    : undefined;
+/** The warning for an environment that has `approvals` or `promotion` but no `require`, so that admissions check neither. */
+export function uncheckedApprovalsWarning(environment: Environment | undefined): DeliveryCheck | undefined {
+  const warning = environment && uncheckedWarning(environment);
+  return warning && { delivery: { findings: [warning] } };
+}
 
 /** Checks an admission in an environment that requires no record. Resolves with undefined if there is nothing to say. */
 export async function checkUnprotected(

@@ -52,7 +52,9 @@ export function peopleOf({ approvalRule, findings }: DecisionPredicate): string 
   );
   const exceptions = new Set(findings.flatMap(({ waiver }) => (waiver === undefined ? [] : [waiver]))).size;
   const parts = [
-    ...(approvalRule === undefined ? [] : [`approved by ${got.join(', ') || 'nobody'}`]),
+    ...(got.length + (approvalRule?.required.length ?? 0) === 0
+      ? []
+      : [`approved by ${got.join(', ') || 'nobody'}`]),
     ...(exceptions === 0 ? [] : [plural(exceptions, 'signed exception')]),
   ];
   return parts.length === 0 ? undefined : parts.join(', ');

@@ -2,6 +2,7 @@
 // Freezes at admission, with and without records.
 import { describe, expect, it } from '@jest/globals';
 import type { Environment } from '../../../engine/config/project.ts';
+import { uncheckedWarning } from '../../../engine/delivery/findings.ts';
 import type { Delivery } from '../../../engine/delivery/outcome.ts';
 import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { openFreezeFilter } from '../../../webhook/delivery/freezes.ts';
@@ -235,6 +236,24 @@ describe.each<Partial<Environment>>([{ require: ['policy'] }, { enforceRecord: '
     });
   },
 );
+
+describe('an environment without require', () => {
+  it('warns that admissions do not check its promotion, but not of roles that only lift', () => {
+    const bare = { name: 'production', tier: 'production' } as const;
+    const approvals = [{ role: 'release', count: 1, from: ['managers'], lifts: ['freezes'] }] as const;
+    const promotion = { from: ['staging'] };
+    const all: readonly Environment[] = [
+      { ...bare, promotion },
+      { ...bare, approvals },
+      { ...bare, promotion, require: ['policy'] },
+    ];
+    expect(all.map((one) => uncheckedWarning(one)?.message)).toEqual([
+      'the promotion is not checked here: set "require: [policy, record]" in the Project',
+      undefined,
+      undefined,
+    ]);
+  });
+});
 
 describe('an environment with freezes and without records', () => {
   it('keeps deletions and Secrets from the rules, which never saw them before', async () => {
