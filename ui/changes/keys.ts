@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Trust } from '../../attest/trust/index.ts';
 import { VerificationRefusal } from '../../attest/verify/refusal.ts';
 import { checkKeyTime, trustedKeyFor } from '../../attest/verify/signer.ts';
+import { sharedRuns } from '../../base/async.ts';
 import type { Project } from '../../engine/config/project.ts';
 import { trustOf } from '../../project/people/standing.ts';
 import { readTrustFile } from '../../project/trust_file.ts';
@@ -21,15 +22,18 @@ export interface TrustedRecordKeys {
 
 /** Returns the function that gives the keys. The result stays the same object until the Project changes. */
 export function followKeys(sources: Sources): () => Promise<TrustedRecordKeys> {
-  let last: TrustedRecordKeys | undefined;
-  return async () => {
-    const project = sources.found()?.project;
-    if (last !== undefined && last.project === project) return last;
+  let [last, hasOwn] = [keysOf([], undefined), false];
+  // A state folder gets its key only with the first record, so a result without own keys is read again.
+  const isCurrent = (): boolean => hasOwn && last.project === sources.found()?.project;
+  // A page asks for many environments at once.
+  const read = sharedRuns(async () => {
+    if (isCurrent()) return;
     const own = await ownKeys(sources);
-    const keys = keysOf(own, project);
-    // A state folder gets its key only with the first record, so a result without own keys is not cached.
-    if (own.length > 0) last = keys;
-    return keys;
+    [last, hasOwn] = [keysOf(own, sources.found()?.project), own.length > 0];
+  });
+  return async () => {
+    if (!isCurrent()) await read();
+    return last;
   };
 }
 

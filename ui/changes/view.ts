@@ -53,7 +53,10 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
   const slots = openLruCache<Slot>(MOST_ENVIRONMENTS);
   let bundles = memoize<ReadonlyMap<string, PublishedBundles>>();
   let version = 0;
+  // A page asks for each environment several times, and a cache key takes six queries. It holds while the index is the same.
+  const cacheKeys = new Map<string, { readonly stamp: string; readonly key: string }>();
   const close = site.updates.listen((subject) => {
+    cacheKeys.clear();
     if (subject !== 'statements' && subject !== 'project') return;
     version += 1;
     bundles = memoize();
@@ -86,6 +89,16 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
     ].join(' ');
   }
 
+  function knownCacheKeyOf(environment: string, requiresRecord: boolean, now: number): string {
+    const stamp = JSON.stringify([site.records.progress(), requiresRecord, Math.floor(now / FRESH_MS)]);
+    const known = cacheKeys.get(environment);
+    if (known?.stamp === stamp) return known.key;
+    const key = cacheKeyOf(environment, requiresRecord, now);
+    if (cacheKeys.size >= MOST_ENVIRONMENTS) cacheKeys.clear();
+    cacheKeys.set(environment, { stamp, key });
+    return key;
+  }
+
   /** Returns the last view while its cache key (`mark`) and the trusted keys are the same. Otherwise it builds the next one. */
   async function of(environment: string): Promise<EnvironmentView> {
     const [keys, now] = [await keysNow(), site.host.now().getTime()];
@@ -99,7 +112,7 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
     };
     slots.set(environment, slot);
     const states = requests.map(({ set, state, note }) => `${set}:${state}:${state === 'waiting' && note}`);
-    const [mark, before] = [`${cacheKeyOf(environment, requiresRecord, now)} ${states}`, slot.last];
+    const [mark, before] = [`${knownCacheKeyOf(environment, requiresRecord, now)} ${states}`, slot.last];
     if (before?.mark === mark && before.keys === keys) return before.view;
     const read = async (): Promise<EnvironmentView> => {
       // The views of an environment are built one at a time, because they share the reader of timelines.

@@ -4,6 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { generateKeyPair, readSigner, signStatement } from '../../../attest/index.ts';
+import { at } from '../../../base/json/fields.ts';
+import { parseJson } from '../../../base/json/parse.ts';
 import { HOUR_MS } from '../../../base/units.ts';
 import { openState } from '../../../project/ledger/state.ts';
 import { expectParts, expectSame, type Tally } from '../../cluster/checks/tally.ts';
@@ -93,9 +95,11 @@ function historyOf(team: string, rank: number): readonly Uint8Array[] {
 async function writeOrganisation(folder: string): Promise<void> {
   const [state, pem] = [join(folder, '.countersign'), generateKeyPair().privateKeyPem];
   const signer = readSigner(pem);
-  writeFileSync(join(folder, 'countersign.yaml'), PROJECT);
   const ledger = openState(state, signer, { now: () => new Date() });
   writeFileSync(join(state, 'key.pem'), pem, { mode: 0o600 });
+  const trust: unknown = parseJson(readFileSync(join(state, 'trust.json'), 'utf8'));
+  const named = JSON.stringify({ keys: at(trust, 'keys'), logs: at(trust, 'logs') });
+  writeFileSync(join(folder, 'countersign.yaml'), `${PROJECT}trust: ${named}\nwebhookKeys: [local]\n`);
   const envelopes = await Promise.all(TEAMS.flatMap(historyOf).map((one) => signStatement(one, signer)));
   await Promise.all(envelopes.map((envelope) => ledger.append(envelope, signer)));
   await ledger.close();

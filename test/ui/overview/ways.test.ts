@@ -123,6 +123,7 @@ describe('the way of an application', () => {
       [ranIn(canary, '2', 1, 1), ranIn(canary, '2', 1, 0.5, 'unready')],
       { soak: 'interrupted', environment: 'pay/canary' },
     ],
+    ['unknown', [], { soak: 'unknown', environment: 'pay/canary' }],
   ] as const)('says that a soak is %s', async (_, records, expected) => {
     expect(await nextIn(await siteWith([...RUNNING, ...records]))).toEqual({ ...WEB_2, ...expected });
   });

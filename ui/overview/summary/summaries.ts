@@ -2,6 +2,7 @@
 // Assembles the overview for one visitor of the web UI, or for `countersign status`. A part that cannot be read is named in `incomplete`,
 // and the other parts are still shown.
 
+import { setImmediate as turn } from 'node:timers/promises';
 import { messageOf } from '../../../base/error.ts';
 import { environmentAnywhere } from '../../../engine/config/environments.ts';
 import type { FreezeRule } from '../../../engine/config/process.ts';
@@ -74,7 +75,7 @@ export function openOverviews(site: Site): Overviews {
       };
     };
     const [environments, excepted, unsigned = [], health] = await Promise.all([
-      Promise.all(visibleEnvironments(site, scope).map(stateOf)),
+      inGroups(visibleEnvironments(site, scope), stateOf),
       exceptionsOf(site, scope).catch(noting(STATEMENTS)),
       missingSignaturesIn(site, options).catch(noting(STATEMENTS)),
       overviewHealthOf(site, options, lost),
@@ -115,6 +116,21 @@ export function openOverviews(site: Site): Overviews {
   }
 
   return { overview, summary };
+}
+
+const AT_ONCE = 50;
+
+/** Reads some environments at a time, so that other requests get their turn while a page reads hundreds. */
+async function inGroups<State>(
+  names: readonly string[],
+  read: (name: string) => Promise<State>,
+): Promise<readonly State[]> {
+  const states: State[] = [];
+  for (let first = 0; first < names.length; first += AT_ONCE) {
+    if (first > 0) await turn();
+    states.push(...(await Promise.all(names.slice(first, first + AT_ONCE).map(read))));
+  }
+  return states;
 }
 
 function freezeStateOf(rules: readonly FreezeRule[], now: Date): FreezeState {

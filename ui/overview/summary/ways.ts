@@ -64,10 +64,16 @@ export async function waysOf(
       revoked: involved.flatMap((name) => revoked.get(name) ?? []),
     };
     // A version that is requested comes before the one that runs in the earlier environment.
-    const candidates = byApplication([
-      ...(rule?.from ?? []).toReversed().flatMap((name) => [...(stated.get(name)?.values() ?? [])]),
-      ...(rule === undefined ? [] : await requestedIn(site, environment, changes?.waiting ?? [])),
-    ]);
+    const versions: Candidate[] = [];
+    for (const name of (rule?.from ?? []).toReversed()) {
+      const known = [...(stated.get(name)?.values() ?? [])];
+      const unstated = byName
+        .get(name)
+        ?.changes?.running.filter(({ set }) => !known.some((one) => one.set === set));
+      versions.push(...known, ...(await withImages(site, name, unstated ?? [])));
+    }
+    if (rule !== undefined) versions.push(...(await withImages(site, environment, changes?.waiting ?? [])));
+    const candidates = byApplication(versions);
     const team = teamOf(place);
     for (const application of new Set([...runs.keys(), ...candidates.keys()])) {
       const [running, candidate] = [runs.get(application), candidates.get(application)];
@@ -143,18 +149,22 @@ function statedIn(
 const nameOf = ({ application, revision, set, runs }: AppliedImages): string =>
   `${application ?? runs[0]?.workloads[0]?.split('/').at(-1) ?? 'set'} ${(revision ?? set).replace(/^(?:sha256:)?([0-9a-f]{7})[0-9a-f]{33,57}$/, '$1')}`;
 
-async function requestedIn(
+/** The versions with the images of their checks. A version whose check is unknown is left out. */
+async function withImages(
   { changes }: Site,
   environment: string,
-  waiting: readonly WayVersion[],
+  versions: readonly WayVersion[],
 ): Promise<readonly Candidate[]> {
-  const requested: Candidate[] = [];
-  for (const { name, set } of waiting) {
-    const refs = (await changes.find(environment, set))?.images ?? [];
-    const images = refs.map((ref) => ({ ref, ...field('digest', /@(sha256:[0-9a-f]{64})$/.exec(ref)?.[1]) }));
-    requested.push({ name, set, images });
+  const found: Candidate[] = [];
+  for (const { name, set } of versions) {
+    const refs = (await changes.find(environment, set))?.images;
+    const images = refs?.map((ref) => ({
+      ref,
+      ...field('digest', /@(sha256:[0-9a-f]{64})$/.exec(ref)?.[1]),
+    }));
+    if (images !== undefined) found.push({ name, set, images });
   }
-  return requested;
+  return found;
 }
 
 /** Undefined if no image of the version is new to the environment. */
