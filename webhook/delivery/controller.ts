@@ -110,6 +110,9 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
   let cluster: ClusterIdentity = { trouble: 'it is still asking for the uid of its cluster' };
   // A server without a connection may only be checking sets for pipelines. It reports on a cluster only after its first admission.
   let servesCluster = api !== undefined;
+  let byName:
+    | { readonly protection: ProtectionSettings; readonly all: ReadonlyMap<string, Environment> }
+    | undefined;
   let lastWarning: string | undefined;
   let lastRun: Promise<void> = Promise.resolve();
   const stopping = new AbortController();
@@ -180,7 +183,9 @@ export function startDeliveryController(options: DeliveryControllerOptions): Del
 
   function knownSituation(name: string): Situation | undefined {
     const protection = options.protection();
-    const environment = protectedEnvironments(protection).find((one) => one.name === name);
+    if (byName?.protection !== protection)
+      byName = { protection, all: new Map(protectedEnvironments(protection).map((one) => [one.name, one])) };
+    const environment = byName.all.get(name);
     const situation = environment && timekeeper.situationOf(environment, protection);
     return situation?.outage === undefined ? situation : undefined;
   }

@@ -37,7 +37,7 @@ export interface TimekeeperOptions {
   readonly catalogues: Pick<Catalogues, 'of'>;
   readonly cluster: () => ClusterIdentity;
   /** The facts about the server itself that every environment shares. */
-  readonly server?: (() => Pick<Situation, 'staleSource' | 'account'>) | undefined;
+  readonly server?: (() => Pick<Situation, 'staleSource' | 'account' | 'earlier'>) | undefined;
   /** Adds the cluster's objects to a situation. Absent on a server without a connection, whose sets start with their first admission. */
   readonly inspect?: ((situation: Situation) => Inspection | undefined) | undefined;
   /** How long this replica leaves a start to the replica that has admitted the object, or to a quicker one. Default: 0. */

@@ -140,8 +140,10 @@ function contentState({ id, object, image }: WantedImage, inspection: Inspection
     isStoredAs(versionOf(id, digest, situation), inspection);
   if (matches(object.digest)) return 'ready';
   const others = situation.catalogue.listing(id).filter((set) => !isRevoked(set, situation));
-  const recent = [...new Set(others.map(({ objects }) => objects.get(id)?.digest))].slice(0, MOST_VERSIONS);
-  return recent.some(matches) ? 'changing' : 'unready';
+  const versions = new Set(others.map(({ objects }) => objects.get(id)?.digest));
+  const admitted = situation.timeline.seen.get(id)?.digest;
+  const likely = [...(versions.has(admitted) ? [admitted] : []), ...versions].slice(0, MOST_VERSIONS);
+  return likely.some(matches) ? 'changing' : 'unready';
 }
 
 /** More versions would push each other out of the cache of comparisons. */

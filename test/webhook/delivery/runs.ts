@@ -185,7 +185,7 @@ describe('the run of an image', () => {
     await passMinutes(world, 120);
     expect(soak(world, A, false)).toBe('missing');
     await world.plant({ ...job(`1@${A}`), status: { conditions: [{ type: 'Complete', status: 'True' }] } });
-    await world.tend();
+    await passMinutes(world, 1);
     await passMinutes(world, 120);
     expect([soak(world, A, false), soak(world)]).toEqual(['finished 120', 'missing']);
   });

@@ -17,7 +17,7 @@ import { openAppliedThread } from '../../api/applied/thread.ts';
 import { WebhookError } from '../../error.ts';
 import type { Gauges, Series } from '../../observability/gauges.ts';
 import type { Log } from '../../observability/log.ts';
-import { type ProtectionSettings, protectedEnvironments } from '../protection.ts';
+import { evaluatedEnvironments, type ProtectionSettings, protectedEnvironments } from '../protection.ts';
 import { type OwnEvidenceOptions, ownReader } from './own.ts';
 import { openPeer, type Peer } from './peer.ts';
 import { openEvidenceView } from './view.ts';
@@ -93,8 +93,8 @@ export function openEvidence(options: EvidenceOptions): EvidenceService {
     if (current === undefined || recorder === undefined || stopping.signal.aborted) return new Map();
     if (planned?.found === current.found) return planned.byName;
     const [{ project }, { signer }] = [current.found, recorder];
-    const here = protectedEnvironments(current).filter((one) => takesPart(project, one));
-    const names = new Set(here.map(({ name }) => name));
+    const here = evaluatedEnvironments(current).filter((one) => takesPart(project, one));
+    const names = new Set(protectedEnvironments(current).map(({ name }) => name));
     const choose = (name: string): Origin => {
       const server = serverFor(project, environmentAnywhere(project, name) ?? {});
       const isMine = serverKeysOf(name, project).some(
@@ -187,9 +187,8 @@ export function openEvidence(options: EvidenceOptions): EvidenceService {
       recorder = opened;
       void (async () => {
         // Nothing waits for a poll, so that a silent server delays no other.
-        polls();
-        while (await sleep(POLL_MS, true, { ref: false, signal: stopping.signal }).catch(() => false))
-          polls();
+        do polls();
+        while (await sleep(POLL_MS, true, { ref: false, signal: stopping.signal }).catch(() => false));
       })();
     },
     close() {

@@ -43,6 +43,8 @@ interface Entry {
 
 const STALE_MS = 5 * 60_000;
 const MOST_WANTED = 500;
+/** These errors may concern one environment, which must not hold up the others. */
+const OF_ONE_ENVIRONMENT = ['SERVER_REFUSED', 'NOT_READY', 'TRUST_SHAPE'];
 
 export function openEvidenceView({ onChange, now, steadyMs }: EvidenceViewOptions): EvidenceView {
   const entries = new Map<string, Entry>();
@@ -76,6 +78,32 @@ export function openEvidenceView({ onChange, now, steadyMs }: EvidenceViewOption
     entry.version = '';
   }
 
+  const poll: EvidenceView['poll'] = async (names, read, project) => {
+    const asked = moment();
+    const questions = names.map((name) => ({
+      name,
+      images: entryOf(name).images,
+      version: entryOf(name).version,
+    }));
+    try {
+      for (const [index, answer] of (await read(questions)).entries()) {
+        const { evidence, images } = entryOf(answer.name);
+        const next = answer.records === undefined ? evidence : provedAnswer(answer, project, now()).evidence;
+        store(answer.name, next, images === questions[index]?.images ? answer.version : '', asked);
+      }
+      return undefined;
+    } catch (error) {
+      const { code, message, hint } = failureOf(error);
+      if (names.length > 1 && OF_ONE_ENVIRONMENT.includes(code)) {
+        const failures = [];
+        for (const name of names) failures.push(await poll([name], read, project));
+        return failures.find((one) => one !== undefined);
+      }
+      for (const name of names) entryOf(name).failure = message;
+      return hint === undefined ? message : `${message}; ${hint}`;
+    }
+  };
+
   return {
     want,
     known: (name) => entryOf(name).evidence,
@@ -89,27 +117,7 @@ export function openEvidenceView({ onChange, now, steadyMs }: EvidenceViewOption
         return proved;
       });
     },
-    async poll(names, read, project) {
-      const asked = moment();
-      const questions = names.map((name) => ({
-        name,
-        images: entryOf(name).images,
-        version: entryOf(name).version,
-      }));
-      try {
-        for (const [index, answer] of (await read(questions)).entries()) {
-          const { evidence, images } = entryOf(answer.name);
-          const next =
-            answer.records === undefined ? evidence : provedAnswer(answer, project, now()).evidence;
-          store(answer.name, next, images === questions[index]?.images ? answer.version : '', asked);
-        }
-        return undefined;
-      } catch (error) {
-        const { message, hint } = failureOf(error);
-        for (const name of names) entryOf(name).failure = message;
-        return hint === undefined ? message : `${message}; ${hint}`;
-      }
-    },
+    poll,
     stale(name) {
       const { answered, failure } = entryOf(name);
       // The time of day may jump, so it counts only after a poll has failed.
