@@ -55,8 +55,8 @@ function environmentFacts(named: ReturnType<typeof namesIn>, environment: Enviro
     ...(isProtected(environment)
       ? [`protection (${mode})`, ...namespaces.map((name) => `namespace ${name}`)]
       : []),
-    ...approvals.flatMap(({ role, count, from }) => [
-      `quorum of ${count} as ${role}`,
+    ...approvals.flatMap(({ role, count, from, lifts }) => [
+      lifts ? `exception to ${lifts.join(' and ')} by ${count} as ${role}` : `quorum of ${count} as ${role}`,
       ...named(from).map((who) => `${role === 'approver' ? role : `approver (${role})`} ${who}`),
     ]),
     ...(deployers ?? (isProtected(environment) ? ['*'] : [])).flatMap((one) =>

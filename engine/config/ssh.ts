@@ -14,6 +14,16 @@ interface RoleSettings extends PeopleSettings {
   readonly environments: readonly Environment[];
 }
 
+const parsed = new WeakMap<readonly string[], SshKey[]>();
+
+/** One key of a person's list. It is parsed once for the validation and the expansion, because a Project may have thousands. */
+function keyAt(lines: readonly string[], index: number): SshKey {
+  const keys = parsed.get(lines) ?? [];
+  parsed.set(lines, keys);
+  keys[index] ??= parseSshKey(lines[index] ?? '');
+  return keys[index];
+}
+
 /** The people and groups that an environment gives a role. */
 const namedIn = ({
   approvals = [],
@@ -105,7 +115,7 @@ export function withSshKeys<P extends RoleSettings>(
   const rolesOf = rolesIn(project, given);
   const expanded = people.map((person) => {
     if (person.ssh === undefined) return { person, entries: [] };
-    const own = person.ssh.map(parseSshKey);
+    const own = person.ssh.map((_, index, lines) => keyAt(lines, index));
     const entries = entriesOf(person, own, rolesOf(person));
     const keys = [...(person.keys ?? []), ...entries.map(({ name }) => name)];
     return { person: { ...person, ssh: own.map(({ line }) => line), keys }, entries };
@@ -123,16 +133,21 @@ export function sshFaults({ people = [], trust }: PeopleSettings): readonly Sche
     const [line = '', name = ''] = [textField(key, 'publicKey'), textField(key, 'name')];
     const owner = personOfKey(people, name)?.name ?? name;
     return isSshKeyLine(line)
-      ? [{ line, owner, pointer: `/trust/keys/${index}/publicKey`, mayRepeat: true }]
+      ? [{ open: () => parseSshKey(line), owner, pointer: `/trust/keys/${index}/publicKey`, mayRepeat: true }]
       : [];
   });
   const listed = people.flatMap(({ name: owner, ssh = [] }, index) =>
-    ssh.map((line, at) => ({ line, owner, pointer: `/people/${index}/ssh/${at}`, mayRepeat: false })),
+    ssh.map((_, at) => ({
+      open: () => keyAt(ssh, at),
+      owner,
+      pointer: `/people/${index}/ssh/${at}`,
+      mayRepeat: false,
+    })),
   );
   const owners = new Map<string, { readonly owner: string; readonly mayRepeat: boolean }>();
-  return [...trusted, ...listed].flatMap(({ line, owner, pointer, mayRepeat }) => {
+  return [...trusted, ...listed].flatMap(({ open, owner, pointer, mayRepeat }) => {
     try {
-      const { fingerprint } = parseSshKey(line);
+      const { fingerprint } = open();
       const earlier = owners.get(fingerprint);
       owners.set(fingerprint, { owner: earlier?.owner ?? owner, mayRepeat });
       if (earlier === undefined || (earlier.mayRepeat && earlier.owner === owner)) return [];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The benchmark against Conftest and OPA:
-//   npm run bench -- [first] [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [drift] [releases] [overlays]
-//     [--objects 10,1000,10000] [--runs 5] [--requests 4000]
+//   npm run bench -- [first] [evaluate] [rules] [toolchain] [attest] [check] [webhook] [ledger] [sources] [drift] [teams]
+//     [releases] [overlays] [--objects 10,1000,10000] [--runs 5] [--requests 4000]
 //     [--connections 16,64] [--records 1000000] [--ledger DIR] [--releases 100] [--charts DIR] [--overlays DIR]
 // Exit code 0 when it ran and both sides gave the same answers, 1 when they did not, 77 where Go is missing. Whether a target was
 // reached does not change the exit code: a benchmark is read, it is no test.
@@ -21,6 +21,7 @@ import { buildPeers } from './peers.ts';
 import { benchRender } from './render.ts';
 import { benchShipped } from './shipped.ts';
 import { benchSources } from './sources.ts';
+import { benchTeams } from './teams.ts';
 import { benchToolchain } from './toolchain.ts';
 import { benchWebhook } from './webhook.ts';
 
@@ -36,6 +37,7 @@ const PARTS = [
   'ledger',
   'sources',
   'drift',
+  'teams',
   'releases',
   'overlays',
 ];
@@ -116,6 +118,7 @@ async function main(): Promise<void> {
   if (parts.includes('ledger')) tables.push(await benchLedger({ ...asked, directory, print }));
   if (parts.includes('sources')) tables.push(await benchSources(directory));
   if (parts.includes('drift')) tables.push(await benchDrift(join(directory, 'drift')));
+  if (parts.includes('teams')) tables.push(benchTeams(directory, runs));
   if (parts.includes('releases') || parts.includes('overlays'))
     tables.push(await benchRender(parts, { ...asked, directory }));
   if (parts.includes('check') || parts.includes('webhook'))

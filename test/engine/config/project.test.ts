@@ -459,9 +459,13 @@ describe('the Project for one cluster', () => {
   ];
   const project = read(`${HEAD}environments: ${JSON.stringify(environments)}\n`);
 
-  it('has no environments of other clusters, and the digest of the whole Project', () => {
+  it('sets the environments of other clusters aside, and has the digest of the whole Project', () => {
     const seen = projectIn('us-1', project);
-    expect(seen).toEqual({ ...project, environments: environments.slice(1) });
+    expect(seen).toEqual({
+      ...project,
+      environments: environments.slice(1),
+      elsewhere: environments.slice(0, 1),
+    });
     expect(environmentOfNamespace(seen, 'shop')?.name).toBe('us');
     expect(environmentOfNamespace(seen, 'tools')?.name).toBe('tools');
   });
