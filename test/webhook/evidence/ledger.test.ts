@@ -154,17 +154,17 @@ describe('the last answer about an environment', () => {
       { name: 'staging', version: '1', revoked: [recordOf(1)], records: [] },
     ];
     const down: EvidenceReader = () => Promise.reject(new AttestError('SERVER_UNAVAILABLE', 'no route'));
-    const after = async (ms: number, read: EvidenceReader): Promise<string | undefined> => {
+    const staleAfter = async (ms: number, read: EvidenceReader): Promise<string | undefined> => {
       clock.ms += ms;
       await view.poll(['staging'], read, projectOf({}));
       return view.stale('staging')?.message;
     };
     expect([
-      await after(0, down),
-      await after(1, up),
-      await after(300_000, down),
-      await after(1, down),
-      await after(1, up),
+      await staleAfter(0, down),
+      await staleAfter(1, up),
+      await staleAfter(300_000, down),
+      await staleAfter(1, down),
+      await staleAfter(1, up),
     ]).toEqual([
       'the revocations of "staging" have not been read yet: no route',
       undefined,

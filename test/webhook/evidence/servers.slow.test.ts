@@ -78,11 +78,12 @@ beforeAll(async () => {
   );
   const others = [await serverOf('live'), await serverOf('far')];
   writeProject([test, ...others]);
+  writeFileSync(join(folder, 'key.pem'), pairOf('test').privateKeyPem, { mode: 0o600 });
   staging = await openServerAt({
     project: file,
     state: testState,
     environment: 'staging',
-    key: pairOf('test').privateKeyPem,
+    key: join(folder, 'key.pem'),
   });
   writeProject([{ ...test, url: staging.url, ca: staging.ca }, ...others]);
   const loaded = findProject(file, openYamlReader(findInstallation().toolchain));
