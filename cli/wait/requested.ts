@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// For `wait ID`: finds a change that was requested from the server, and waits until its approvals have released it.
+// For `wait ID`: finds a change that was requested from the server, and waits until it is released.
 import { existsSync } from 'node:fs';
 import { AttestError } from '../../attest/error.ts';
 import { waitAtMost } from '../../base/async.ts';
 import { oneLine } from '../../base/escape/log.ts';
+import { requiredRules } from '../../engine/approvals/lifts.ts';
 import { type ChangeSummary, ID_DIGITS } from '../../engine/delivery/request/view.ts';
 import { recordedFrom } from '../../reports/ledger/recorded.ts';
 import type { Args } from '../args.ts';
@@ -19,7 +20,7 @@ export const changeIdOf = ({ positionals: [id = '', second] }: Args): string | u
   second === undefined && CHANGE_ID.test(id) && !existsSync(id) ? id : undefined;
 
 function noteOf({ state, note, approvals }: ChangeSummary): string {
-  const missing = new Set(state === 'waiting' ? approvals.flatMap((role) => role.missing) : []);
+  const missing = new Set(state === 'waiting' ? requiredRules(approvals).flatMap((role) => role.missing) : []);
   return missing.size === 0 ? note : `${note}; these may approve: ${[...missing].join(', ')}`;
 }
 

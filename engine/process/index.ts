@@ -3,4 +3,5 @@
 // - facts.ts has the types, and rules.ts the codes of the findings.
 // - soak.ts decides how far images have come. metrics.ts writes the questions for Prometheus, and compares the answers with their limits.
 // - freeze.ts says when an environment is frozen, with cron.ts and local_time.ts.
+// - waiting.ts says whether a denied change only waits, for what, and until when.
 export {};

@@ -127,7 +127,7 @@ async function topOf(listing: DeploymentListContext): Promise<Parameters<typeof 
     const lead = html`${about(oldest)} has waited since ${timePart(oldest.since)}. ${oldest.note}${ablePart(oldest, visit.visitor)}${waiting.length > 1 ? all : undefined}${other && html` ${about(other)} is blocked too.`}`;
     return {
       ...top,
-      title: `${plural(waiting.length, 'change')} ${waiting.length === 1 ? 'waits' : 'wait'} for approval`,
+      title: `${plural(waiting.length, 'change')} ${waiting.length === 1 ? 'waits' : 'wait'}${waiting.every(({ approvals }) => approvals.state === 'waiting') ? ' for approval' : ''}`,
       lead,
     };
   }
