@@ -76,7 +76,7 @@ const read = (office: Office, id: string) =>
   withServer(office.contextOf('production'), (server) => readChange(server, id));
 
 async function until(office: Office, id: string, is: (view: ChangeView) => boolean): Promise<ChangeView> {
-  for (let tries = 0; tries < 200; tries++, await sleep(250)) {
+  for (let tries = 0; tries < 100; tries++, await sleep(250)) {
     const view = await read(office, id);
     if (is(view)) return view;
   }
@@ -211,6 +211,8 @@ describe('a promotion', () => {
       const ledger = openLedger({ directory: office.path('state'), now: office.now, create: false });
       await ledger.append(await signStatement(Buffer.from(statement), signer), signer);
       await ledger.close();
+      // The server expects no other writer of such statements. A check of another application makes it read them.
+      await deploy(office, { ...WEB, metadata: { name: 'other' } });
     }
     return { office, answer, run, end: new Date(Date.parse(from) + 2 * HOUR_MS).toISOString() };
   }

@@ -9,6 +9,7 @@ import type { RequestedChange } from '../../../engine/delivery/request/request.t
 import { waitsFor } from '../../../engine/delivery/request/roles.ts';
 import { type RequestFacts, statusOf } from '../../../engine/delivery/request/state.ts';
 import type { ChangeSummary } from '../../../engine/delivery/request/view.ts';
+import { SOAK_RULE } from '../../../engine/process/rules.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import { personOfToken } from '../../../project/people/standing.ts';
 import type { Deliveries } from '../../delivery/index.ts';
@@ -106,11 +107,14 @@ export function summaryOf(
   change: RequestedChange,
   facts: RequestFacts,
   { person }: Pick<Identity, 'person'>,
-  { pageOf, troubles }: ChangesContext,
+  { pageOf, troubles, deliveries }: ChangesContext,
 ): ChangeSummary {
   const { set, environment, application, revision, time, asked, purpose: { reason, ticket } = {} } = change;
   const { due, ...status } = statusOf(change, facts);
-  const trouble = due && troubles.get(change.decision);
+  // While the server of an earlier environment is silent, no news of a soak makes a check due.
+  const isSoaking = status.waitsFor?.some(({ rule }) => rule === SOAK_RULE);
+  const silence = isSoaking ? deliveries.evidence.stale(facts.environment)?.message : undefined;
+  const trouble = (due && troubles.get(change.decision)) ?? silence;
   const page = pageOf(environment, set);
   return {
     ...{ set, environment, application, time, requester: asked.requester?.id ?? 'somebody' },
