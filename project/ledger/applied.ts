@@ -15,7 +15,7 @@ import { type AwaitedSet, deniedIds } from '../../engine/delivery/gitops/progres
 import { APPLIED_TYPE } from '../../engine/delivery/timeline/applied.ts';
 import type { DeliveryEvent, EventOf } from '../../engine/delivery/timeline/events.ts';
 import { EVENT_TYPE, readEvents } from '../../engine/delivery/timeline/statements.ts';
-import { type EvidenceQuery, searchEvidence } from '../process/search.ts';
+import { type EvidenceQuery, searchEvidence } from './evidence.ts';
 import { type LedgerLocation, openStoredRows } from './location.ts';
 import { openLedgerSearch } from './search.ts';
 

@@ -6,8 +6,8 @@ import { parseStrict } from '../../base/json/strict.ts';
 import type { Project } from '../../engine/config/project.ts';
 import { type ProvedEvidence, readEvidence, serverKeysOf } from '../../engine/process/evidence.ts';
 import { wantedSoaksMs } from '../../engine/process/stages.ts';
+import type { EvidenceQuery } from '../ledger/evidence.ts';
 import type { ServerRequest } from '../server/connection.ts';
-import type { EvidenceQuery } from './search.ts';
 
 export const EVIDENCE_PATH = '/v1/applied?about=images';
 

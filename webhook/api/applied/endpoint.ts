@@ -13,6 +13,7 @@ import type { ClusterApi } from '../../../kube/index.ts';
 import type { AppliedQuery } from '../../../project/ledger/applied.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import type { EvidenceReader } from '../../../project/process/exchange.ts';
+import { openAppliedThread } from '../../delivery/evidence/thread.ts';
 import { WebhookError } from '../../error.ts';
 import { type BodyMemory, checkHeaders, readBody } from '../../http/body.ts';
 import type { Limits } from '../../http/limits.ts';
@@ -23,7 +24,6 @@ import { type CheckService, httpStatusOf } from '../check/endpoint.ts';
 import { callerRefused, type IdentityOptions } from '../identity.ts';
 import type { JobWarnings } from '../warnings.ts';
 import { verifyAsker } from './evidence.ts';
-import { openAppliedThread } from './thread.ts';
 
 /** The ledger to search, and the client of the API server if the server has one. */
 export interface AppliedSettings {

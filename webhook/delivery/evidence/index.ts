@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Supplies a server with the evidence for promotions. It asks afresh for each check, and polls in between.
 // - own.ts answers for the server's own environments, and peer.ts asks the server of another cluster.
-// - view.ts keeps the last answers.
+// - view.ts keeps the last answers. thread.ts searches the ledger (applied_worker.ts), also for `wait`.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Signer } from '../../../attest/sign/key.ts';
 import { sharedRuns } from '../../../base/async.ts';
@@ -13,13 +13,13 @@ import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import type { EvidenceReader } from '../../../project/process/exchange.ts';
 import { ledgerReader } from '../../../project/process/local.ts';
 import { type ServerEvidence, stagesOf } from '../../../project/process/source.ts';
-import { openAppliedThread } from '../../api/applied/thread.ts';
 import { WebhookError } from '../../error.ts';
 import type { Gauges, Series } from '../../observability/gauges.ts';
 import type { Log } from '../../observability/log.ts';
 import { evaluatedEnvironments, type ProtectionSettings, protectedEnvironments } from '../protection.ts';
 import { type OwnEvidenceOptions, ownReader } from './own.ts';
 import { openPeer, type Peer } from './peer.ts';
+import { openAppliedThread } from './thread.ts';
 import { openEvidenceView } from './view.ts';
 
 export interface EvidenceOptions extends Omit<OwnEvidenceOptions, 'found' | 'search'> {
@@ -70,7 +70,8 @@ export function openEvidence(options: EvidenceOptions): EvidenceService {
   const stopping = new AbortController();
   let recorder: Recorder | undefined;
   const search: typeof thread.evidence = async (query) => {
-    await recorder?.settle();
+    // The search itself takes in the newest records of a ledger in files.
+    if (options.place.url !== undefined) await recorder?.settle();
     return thread.evidence(query);
   };
   const own = ownReader({ ...options, search, found: () => protection()?.found });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // With `POST /v1/applied`, a CI job asks whether its approved set of objects has reached the cluster. This file runs the ledger searches
-// for that one after the other in a worker thread, so that they never delay admissions.
+// for that, and for promotions, one after the other in a worker thread, so that they never delay admissions.
 import { ATTEST_ERRORS, AttestError } from '../../../attest/error.ts';
 import { oneAtATime } from '../../../base/async.ts';
 import { messageOf } from '../../../base/error.ts';

@@ -6,8 +6,8 @@ import { ATTEST_ERRORS } from '../../../attest/error.ts';
 import { messageOf } from '../../../base/error.ts';
 import { serveCalls } from '../../../base/threads/thread.ts';
 import { type AppliedLedger, type AppliedQuery, openApplied } from '../../../project/ledger/applied.ts';
+import type { EvidenceQuery } from '../../../project/ledger/evidence.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
-import type { EvidenceQuery } from '../../../project/process/search.ts';
 
 /** The records that a search found, or the reason why it failed. */
 export type AppliedSearchResult =

@@ -9,7 +9,7 @@ import { lengthMs } from '../../engine/delivery/timeline/runs.ts';
 import { EVENT_TYPE } from '../../engine/delivery/timeline/statements.ts';
 import { appliedImagesOf } from '../../engine/process/evidence.ts';
 import { environmentsIn, revokedIn } from '../../engine/record/delivery.ts';
-import { isSignedBy } from '../ledger/timeline.ts';
+import { isSignedBy } from './timeline.ts';
 
 /** The images of one environment to search for. */
 export interface EvidenceQuery {
