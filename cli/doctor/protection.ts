@@ -19,7 +19,9 @@ export const examineProtection = (project: Project): readonly Diagnosis[] =>
       const message = `${title} has promotion, but the webhook admits images that have not soaked`;
       return [{ subject, result: 'warn', message, hint: 'set "require: [policy, record]"' }];
     }
-    if (requiredRules(environment.approvals).length === 0 || environment.require !== undefined) return [];
+    const { approvals } = environment;
+    const onlyLifts = approvals?.length !== 0 && requiredRules(approvals).length === 0;
+    if (onlyLifts || environment.require !== undefined) return [];
     const message = `${title} has approvals, but the webhook admits changes that nobody approved`;
     const hint =
       'set "require: [policy, record]" (docs/start/protected-environment.md), or "require: [policy]" if only pipelines check approvals';

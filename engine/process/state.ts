@@ -3,7 +3,7 @@
 import type { ApprovalRule } from '../config/people.ts';
 import type { FreezeRule, Liftable, PromotionRule } from '../config/process.ts';
 import type { Environment } from '../config/sections.ts';
-import type { Change } from '../evaluate/change.ts';
+import type { Document } from '../manifest/index.ts';
 import type { Freeze, Measurement, PromotedImage, Promotion } from './facts.ts';
 import { freezesAt } from './freeze.ts';
 import { setImagesOf } from './images.ts';
@@ -66,8 +66,18 @@ export function processRulesOf({
   };
 }
 
+interface CheckedSet {
+  readonly phase: string;
+  readonly documents: readonly Document[];
+  readonly process?: ProcessFacts;
+}
+
 /** The promotion and the freezes of a change. The images are taken from its objects, so facts about other images have no effect. */
-export function processStateOf(rules: ProcessRules | undefined, change: Change, time: Date): ProcessState {
+export function processStateOf(
+  rules: ProcessRules | undefined,
+  change: CheckedSet,
+  time: Date,
+): ProcessState {
   const { images = [], measured = [], freezes } = change.process ?? {};
   const frozen = rules?.freezes && { freezes: freezes ?? freezesAt(rules.freezes, time) };
   if (rules?.promotion === undefined || change.phase !== 'check') return { ...frozen };

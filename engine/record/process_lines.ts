@@ -13,10 +13,13 @@ type Line = [name: string, text: string];
 const MOST = 20;
 
 /** Pairs of a name and a text. Empty for a record without `process`. */
-export const processLines = ({ process = {}, approvalRule }: ProcessFields): readonly Line[] => [
-  ...(process.promotion === undefined ? [] : promotionLines(process.promotion)),
-  ...(process.freezes ?? []).map((freeze): Line => ['freeze', freezeText(freeze)]),
-  ...(process.lifted ?? []).map((lift): Line => ['lift', liftText(lift, approvalRule)]),
+export const processLines = ({
+  process: { promotion, freezes = [], lifted = [] } = {},
+  approvalRule,
+}: ProcessFields): readonly Line[] => [
+  ...(promotion === undefined ? [] : promotionLines(promotion)),
+  ...freezes.map((freeze): Line => ['freeze', freezeText(freeze)]),
+  ...lifted.map((lift): Line => ['lift', liftText(lift, approvalRule)]),
 ];
 
 function promotionLines({ images, metrics, soak, omitted }: RecordedPromotion): readonly Line[] {

@@ -107,7 +107,8 @@ function valuesIn({ status, body }: HttpResponse, metric: MetricQuery): readonly
   });
 }
 
-const VALUE = /^(?:NaN|[-+]Inf|-?\d{1,40}(?:\.\d{1,40})?(?:e[-+]?\d{1,3})?)$/;
+/** Prometheus writes a scalar without an exponent, so it can have hundreds of digits. */
+const VALUE = /^(?:NaN|[-+]Inf|-?\d{1,310}(?:\.\d{1,350})?(?:e[-+]?\d{1,3})?)$/;
 
 function refusal(status: number, answer: unknown, metric: MetricQuery): AttestError {
   const error = textAt(answer, 'error');

@@ -11,9 +11,10 @@ export function withLifts(
   counts: readonly CountedLift[],
   { id, verdict, process }: DecisionPredicate,
 ): readonly CountedLift[] {
-  if (verdict !== 'allow' || process?.lifted === undefined) return counts;
+  const lifted = process?.lifted;
+  if (verdict !== 'allow' || lifted === undefined) return counts;
   const all = new Map(counts.map((one) => [`${one.what} ${one.role ?? ''}`, one]));
-  for (const { what, role } of process.lifted) {
+  for (const { what, role } of lifted) {
     const key = `${what} ${role ?? ''}`;
     const { count = 0, decisions = [] } = all.get(key) ?? {};
     const first = [...decisions, id].slice(0, MOST_CASES);

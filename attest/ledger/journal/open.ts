@@ -39,6 +39,8 @@ export function openJournal(directory: string, onBacklog?: (error: unknown) => v
   let timer: NodeJS.Timeout | undefined;
   /** Whether the last copy into the tables failed. `onBacklog` is called only for the first failure in a row. */
   let isBehind = false;
+  /** The first record creates the journal, so there is nothing to copy before. */
+  let hasRecords = false;
 
   /** Copies the journal's records into the tables. If the feeder stopped early, or the journal has grown long, the journal is emptied. */
   async function feed(): Promise<void> {
@@ -66,11 +68,12 @@ export function openJournal(directory: string, onBacklog?: (error: unknown) => v
   return {
     append: async (entries) => {
       const first = await writer.append(entries);
+      hasRecords = true;
       backlog.add(entries.length);
       feedSoon();
       return first;
     },
-    settle: feed,
+    settle: async () => (hasRecords ? feed() : undefined),
     lag: backlog.lag,
     close: async () => {
       clearTimeout(timer);
