@@ -104,18 +104,23 @@ export const settingsDigestOf = (
 ): string | undefined =>
   Object.hasOwn(settingsDigests, environment) ? settingsDigests[environment] : undefined;
 
+const places = new WeakMap<readonly unknown[], ReadonlyMap<unknown, number>>();
+
+/** The first entry with this name. The list is indexed once, because a server asks for each of thousands of people. */
+function entryNamed<T>(list: readonly T[], name: string): T | undefined {
+  const index =
+    places.get(list) ?? new Map(list.map((one, place) => [at(one, 'name'), place] as const).reverse());
+  places.set(list, index);
+  return list[index.get(name) ?? -1];
+}
+
 /** The digest of the public keys and logins by which a check recognises a person. Groups and the dates of keys are left out. */
 export function credentialsDigest(
   { people = [], trust }: Pick<PeopleSettings, 'people' | 'trust'>,
   name: string,
 ): string {
-  const { keys = [], ssh = [], identities = [], email } = people.find((one) => one.name === name) ?? {};
-  const publicKeys = keys.map((key) =>
-    at(
-      trust?.keys?.find((one) => at(one, 'name') === key),
-      'publicKey',
-    ),
-  );
+  const { keys = [], ssh = [], identities = [], email } = entryNamed(people, name) ?? {};
+  const publicKeys = keys.map((key) => at(entryNamed(trust?.keys ?? [], key), 'publicKey'));
   // The entries for a key under `ssh` depend on the person's roles, so the key itself is taken.
   const others = publicKeys.filter((key) => !ssh.some((line) => line === key));
   return digestOf([

@@ -37,12 +37,23 @@ export function bindingOf(
 ): EnvironmentBinding | undefined {
   const settingsDigest = settingsDigestOf(project, environment.name);
   if (settingsDigest === undefined || !isBound(environment)) return undefined;
-  const people = environment.approvals === undefined ? [] : (project.people ?? []);
   return {
     settingsDigest,
     policies: own.map(({ reference }) => contentOf(reference)),
-    credentials: Object.fromEntries(people.map(({ name }) => [name, credentialsDigest(project, name)])),
+    credentials: environment.approvals === undefined ? {} : credentialsOf(project),
   };
+}
+
+const shared = new WeakMap<Project, EnvironmentBinding['credentials']>();
+
+/** All environments of a Project share these digests. */
+function credentialsOf(project: Project): EnvironmentBinding['credentials'] {
+  const { people = [] } = project;
+  const credentials =
+    shared.get(project) ??
+    Object.fromEntries(people.map(({ name }) => [name, credentialsDigest(project, name)]));
+  shared.set(project, credentials);
+  return credentials;
 }
 
 /** The digests for the record of a check that counted these approvals. */

@@ -42,6 +42,17 @@ export function packEnvironmentRules(rules: EnvironmentRules): PackedRules {
 
 type OpenPolicy = (packed: PackedPolicy, builtins: BuiltinServer) => Policy;
 
+/** Opens equal policies once. Each loaded policy has a memory of its own, and one that reads the inventory holds a copy of it. */
+function sharing(open: OpenPolicy): OpenPolicy {
+  const shared = new Map<string, Policy>();
+  return (packed, builtins) => {
+    const key = `${packed.digest} ${JSON.stringify(packed.parts.facts)}`;
+    const policy = shared.get(key) ?? open(packed, builtins);
+    shared.set(key, policy);
+    return policy;
+  };
+}
+
 /**
  * Each signed statement gives a server new rules with the same policies, and loading those again would delay the change that it releases.
  * Each call of the result begins a load, which takes over the unchanged policies of the load before.
@@ -51,7 +62,7 @@ export function reusingPolicies(open: OpenPolicy = openPolicy): () => OpenPolicy
   return () => {
     const earlier = latest;
     latest = [];
-    return (packed, builtins) => {
+    return sharing((packed, builtins) => {
       // A policy that reads the inventory has got more data since it was loaded.
       if (inventoryReadOf(packed.parts) !== undefined) return open(packed, builtins);
       const index = earlier.findIndex((one) => isDeepStrictEqual(one.packed, packed));
@@ -59,7 +70,7 @@ export function reusingPolicies(open: OpenPolicy = openPolicy): () => OpenPolicy
       const policy = same?.policy ?? open(packed, builtins);
       latest.push({ packed, policy });
       return policy;
-    };
+    });
   };
 }
 
@@ -73,17 +84,10 @@ export function openPackedEvaluator(
   builtins: BuiltinServer,
   open: OpenPolicy = openPolicy,
 ): Evaluator {
-  const shared = new Map<string, Policy>();
-  // Each loaded policy that reads the inventory holds a copy of it, so environments share such a policy.
-  const openOnce = (packed: PackedPolicy): Policy => {
-    const key = `${packed.digest} ${packed.parts.facts.name}`;
-    const policy = shared.get(key) ?? open(packed, builtins);
-    if (inventoryReadOf(packed.parts) !== undefined) shared.set(key, policy);
-    return policy;
-  };
+  const openOnce = sharing(open);
   const rulesOf = (rules: PackedRules): EnvironmentRules => ({
     ...rules,
-    policies: rules.policies.map(openOnce),
+    policies: rules.policies.map((policy) => openOnce(policy, builtins)),
   });
   if ('rules' in parts) return openEvaluator(rulesOf(parts.rules));
   const environments = new Map(

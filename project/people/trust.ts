@@ -3,11 +3,14 @@
 import { readTrust, type Trust } from '../../attest/trust/index.ts';
 import type { Project } from '../../engine/config/project.ts';
 
+// A server asks once for each environment, and a Project may have thousands of keys.
+const known = new WeakMap<object, Trust>();
+
 /** The keys and logs that a Project trusts. @throws {AttestError} TRUST_SHAPE */
-export const trustOf = ({ trust }: Pick<Project, 'trust'>): Trust =>
-  readTrust({
-    apiVersion: 'countersign.dev/v1alpha1',
-    kind: 'Trust',
-    keys: trust?.keys ?? [],
-    logs: trust?.logs ?? [],
-  });
+export function trustOf({ trust = {} }: Pick<Project, 'trust'>): Trust {
+  const { keys = [], logs = [] } = trust;
+  const read =
+    known.get(trust) ?? readTrust({ apiVersion: 'countersign.dev/v1alpha1', kind: 'Trust', keys, logs });
+  known.set(trust, read);
+  return read;
+}

@@ -62,14 +62,31 @@ export async function load(
   const limits = request.project?.limits ?? {};
   // The webhook and the approvers must recognise the pipeline's policies, so they get a digest that is equal on every machine.
   const portable = isBound(request.environment) ? { rulesDigest: rulesDigest(facts.texts) } : {};
-  const policy = loadPolicy(compiled, { name, revision, parameters, data, limits, builtins, ...portable });
+  const options = { name, revision, parameters, data, limits, ...portable };
+  const shared = sharedBy(request);
+  const rules = compiled.entries.map(({ key, rule }) => [key, rule.severity]);
+  const key = shared && JSON.stringify([options, takesFlags, compiled.sources, rules]);
+  const known = shared?.get(key ?? '');
+  if (known !== undefined) return known;
+  const policy = loadPolicy(compiled, { ...options, builtins });
   // Compiling the schemas of parameters takes longer than a whole small check, so `checkOnce` caches that these parameters passed.
   const schemas = policy.rules.flatMap((rule) =>
     rule.parameters === undefined ? [] : [[rule.code, rule.parameters]],
   );
   const cache = schemas.length === 0 ? undefined : request.cache;
   checkOnce([schemas, parameters], cache, () => checkParameters(policy.rules, parameters, takesFlags));
+  shared?.set(key ?? '', policy);
   return policy;
+}
+
+const loaded = new WeakMap<object, Map<string, Policy>>();
+
+/** The policies of a server's present load. Its environments share equal ones, because each has a memory of its own. */
+function sharedBy({ compilations }: PolicyRequest): Map<string, Policy> | undefined {
+  if (compilations === undefined) return undefined;
+  const policies = loaded.get(compilations) ?? new Map<string, Policy>();
+  loaded.set(compilations, policies);
+  return policies;
 }
 
 /**

@@ -15,7 +15,10 @@ export async function storePolicies(
   const policies = ruleSets
     .filter(({ storesInputs: keepsInputs }) => keepsInputs)
     .flatMap((rules) => rules.policies);
-  await Promise.all(policies.map((packed) => keeper.store(policyItem(packed, time))));
+  const distinct = [...Map.groupBy(policies, ({ digest }) => digest).values()].flatMap((equal) =>
+    equal.slice(0, 1),
+  );
+  await Promise.all(distinct.map((packed) => keeper.store(policyItem(packed, time))));
 }
 
 /** Stores an input and then records the statement that refers to it. Every input that the ledger refers to is therefore stored. */
