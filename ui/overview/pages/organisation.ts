@@ -119,7 +119,7 @@ export async function organisationPage(site: Site, summaries: Overviews, visit: 
 const MEANINGS: Readonly<Record<Dimension, string>> = {
   project:
     'A project is the repository of a job, or else the application that a check names. Admissions have none.',
-  team: 'The team of pay/production is pay. In other environments, it is the label “team” of the objects, or else their namespace.',
+  team: 'A team is the part before the slash in the name of an environment. Otherwise it is the label “team” of the objects, or else their namespace.',
   group: 'A group owns the repository of a job. Without a job, it is the first group of the requester.',
 };
 
