@@ -16,7 +16,7 @@ export interface EvidenceQuestion {
   readonly images: readonly string[];
   /**
    * Set in a poll, which also asks about the images of the sets in force. It is the `version` of the last answer, or empty. The answer
-   * has no `records` if its version is the same.
+   * has neither `revoked` nor `records` if its version is the same.
    */
   readonly version?: string;
 }
@@ -25,7 +25,7 @@ export interface EvidenceAnswer {
   readonly name: string;
   readonly version: string;
   /** The digests of all revoked sets and records. They can only deny, so no signature covers them. */
-  readonly revoked: readonly string[];
+  readonly revoked?: readonly string[];
   /** Signed `applied/v1` statements with their proofs. */
   readonly records?: readonly unknown[];
 }
@@ -52,21 +52,15 @@ export async function askServer(
   const answers = listAt(parseStrict(body)?.value, 'environments');
   return questions.map((question, index) => {
     const [answer, { name }] = [answers[index], question];
-    const [version, revoked, records] = [
-      textAt(answer, 'version'),
-      at(answer, 'revoked'),
-      at(answer, 'records'),
-    ];
-    const isComplete = Array.isArray(revoked) && (Array.isArray(records) || version === question.version);
-    if (textAt(answer, 'name') !== name || version === undefined || !isComplete)
-      throw new AttestError(
-        'SERVER_ANSWER',
-        `the server's answer about ${JSON.stringify(name)} is malformed`,
-        {
-          hint: 'use the same version of countersign in all clusters',
-        },
-      );
-    return { name, version, revoked: textsAt(answer, 'revoked'), ...(Array.isArray(records) && { records }) };
+    const [version, records] = [textAt(answer, 'version'), at(answer, 'records')];
+    if (textAt(answer, 'name') === name && version !== undefined) {
+      if (Array.isArray(records) && Array.isArray(at(answer, 'revoked')))
+        return { name, version, records, revoked: textsAt(answer, 'revoked') };
+      if (version === question.version) return { name, version };
+    }
+    throw new AttestError('SERVER_ANSWER', `the server's answer about ${JSON.stringify(name)} is malformed`, {
+      hint: 'use the same version of countersign in all clusters',
+    });
   });
 }
 
@@ -96,7 +90,7 @@ export function queryOf(
 
 /** Verifies the statements of an answer. */
 export function provedAnswer(
-  { name, records = [], revoked }: EvidenceAnswer,
+  { name, records = [], revoked = [] }: EvidenceAnswer,
   project: Project,
   now: Date,
 ): ProvedEvidence {

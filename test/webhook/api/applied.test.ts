@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { openAppliedThread } from '../../../webhook/api/applied/thread.ts';
+import { openAppliedThread } from '../../../webhook/delivery/evidence/thread.ts';
 import { NOW, record } from '../../ui/site.ts';
 
 const state = mkdtempSync(join(tmpdir(), 'countersign-applied-'));

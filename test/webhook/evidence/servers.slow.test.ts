@@ -5,6 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { openLedger, readSigner } from '../../../attest/index.ts';
+import { parseCommand } from '../../../cli/args.ts';
+import { check } from '../../../cli/check/check.ts';
+import { commandEvidence } from '../../../cli/server/evidence.ts';
 import { environmentNamed } from '../../../engine/config/project.ts';
 import { type ServerSettings, serversOf } from '../../../engine/config/server.ts';
 import { catalogueOf } from '../../../engine/delivery/catalogue.ts';
@@ -20,6 +23,7 @@ import { openPeer } from '../../../webhook/delivery/evidence/peer.ts';
 import { openGauges } from '../../../webhook/observability/gauges.ts';
 import type { LogEvent } from '../../../webhook/observability/log.ts';
 import { AUDIENCE, GITLAB_JOB, ISSUER, jwksOf, providerKey, sign } from '../../attest/tokens/provider.ts';
+import { worldOf } from '../../cli/world.ts';
 import { pairOf } from '../../engine/delivery/bundle/approved.ts';
 import { append, IMAGE, ran, recordOf, revocation, setOf } from './statements.ts';
 
@@ -64,6 +68,13 @@ async function serverOf(cluster: string, ...statements: readonly string[]) {
   const log = ledger.trustedRoot();
   await ledger.close();
   return { cluster, url: `https://${cluster}.example`, key: pairOf(cluster).publicKeyPem, log };
+}
+
+/** The id token of a job that deploys to an environment. */
+function tokenOf(name: string): Promise<string> {
+  const seconds = Math.floor(Date.now() / 1000);
+  const claims = { iss: ISSUER, sub: 'job', aud: AUDIENCE, iat: seconds - 5, exp: seconds + 300 };
+  return sign(issuerKey, { ...GITLAB_JOB, ...claims, project_path: `shop/${name}` });
 }
 
 beforeAll(async () => {
@@ -112,9 +123,7 @@ describe("staging's server", () => {
 
   it("answers a job of the later environment, and no other environment's", async () => {
     const ask = async (name: string) => {
-      const seconds = Math.floor(Date.now() / 1000);
-      const claims = { iss: ISSUER, sub: 'job', aud: AUDIENCE, iat: seconds - 5, exp: seconds + 300 };
-      const token = await sign(issuerKey, { ...GITLAB_JOB, ...claims, project_path: `shop/${name}` });
+      const token = await tokenOf(name);
       const connection = openConnection({ url: new URL(staging.url), ca: staging.ca, hint: '' });
       return askServer(QUESTION, (request) => connection.send(request, `Bearer ${token}`)).finally(
         connection.close,
@@ -130,9 +139,17 @@ describe("staging's server", () => {
     const peer = openPeer(settings, signerOf('live'), now);
     const poll = (version: string) => peer.read([{ name: 'staging', images: [IMAGE], version }]);
     const [{ version = '' } = {}] = await poll('');
-    expect(await poll(version).finally(peer.close)).toEqual([
-      { name: 'staging', version, revoked: [recordOf(2)] },
-    ]);
+    expect(await poll(version).finally(peer.close)).toEqual([{ name: 'staging', version }]);
+  });
+});
+
+describe('a command that signs its own record', () => {
+  it("gets the evidence from the Project's server with its id token", async () => {
+    writeFileSync(join(folder, 'token'), await tokenOf('production'));
+    const args = parseCommand(check, [`--id-token=${join(folder, 'token')}`, '--record=record.json']);
+    const source = commandEvidence({ found, args, io: worldOf({ now }) }, { state: liveState });
+    const { evidence } = await source({ name: 'staging' }, [IMAGE]);
+    expect(evidence.applied.map(({ set }) => set)).toEqual([setOf(2), setOf(1)]);
   });
 });
 

@@ -75,7 +75,7 @@ export function ownReader({
     const { listed, runs, endedRuns } = situation.timeline;
     const state = [loaded.project.digest, listed.size, [...runs.values()], [...endedRuns.values()], revoked];
     const version = hash('sha256', JSON.stringify(state));
-    if (version === question.version) return { name, version, revoked };
+    if (version === question.version) return { name, version };
     const running =
       question.version === undefined ? [] : startedSets(situation).flatMap(({ set }) => imagesOfSet(set));
     const images = [...new Set([...question.images, ...running])];
