@@ -4,6 +4,7 @@
 import { EngineError } from '../engine/error.ts';
 import type { History } from '../reports/summary/history.ts';
 import type { EnvironmentState, OverviewWithOrganisation } from '../reports/summary/summary.ts';
+import { storedStatuses } from './notify/status.ts';
 import { openSite } from './open.ts';
 import { driftIn, historyOf, openOverviews, truncationOf } from './overview/index.ts';
 import { visibleEnvironments } from './records/index.ts';
@@ -40,7 +41,12 @@ async function withSite<T>(
   read: (site: Site, scope: Scope) => Promise<T>,
 ): Promise<T> {
   // Nothing is logged, because the result itself names every failure.
-  const site = await openSite({ ...sources, log: () => undefined, updates: openUpdates() });
+  const site = await openSite({
+    ...sources,
+    storedReceivers: () => storedStatuses(sources),
+    log: () => undefined,
+    updates: openUpdates(),
+  });
   try {
     await site.records.catchUp();
     const known = visibleEnvironments(site, 'all');

@@ -41,6 +41,8 @@ export interface Progress {
   readonly queue: readonly Queued[];
   /** Why the last attempt failed, without the address. Absent after a success. */
   readonly failure?: string | undefined;
+  /** What is wrong with the receiver's variables on the replica that sends. */
+  readonly fault?: string | undefined;
   /** The time that the receiver has asked for with `Retry-After`. */
   readonly notBeforeMs?: number | undefined;
   /** How many messages were given up. */

@@ -6,12 +6,12 @@ import { openOutbox } from './outbox.ts';
 import { type Progress, readProgress } from './progress.ts';
 import { type Receiver, receiversOf } from './receivers.ts';
 
-/** @param fault why this replica cannot work for the receiver */
+/** @param own why this replica cannot work for the receiver */
 export const statusOf = (
   { url, to }: Receiver,
-  { failure, queue, dropped }: Progress,
-  fault?: string,
-): ReceiverStatus => ({ name: url, to, failure: fault ?? failure, queued: queue.length, dropped });
+  { fault, failure, queue, dropped }: Progress,
+  own?: string,
+): ReceiverStatus => ({ name: url, to, failure: own ?? fault ?? failure, queued: queue.length, dropped });
 
 /** The state that a server has stored, for `countersign status` beside its ledger. Empty if none can be read. */
 export async function storedStatuses(

@@ -8,6 +8,7 @@ import type { Installation } from '../../project/installation.ts';
 import type { LedgerLocation } from '../../project/ledger/location.ts';
 import type { LoadedProject } from '../../project/project.ts';
 import type { Log } from '../../webhook/observability/log.ts';
+import type { ReceiverStatus } from '../../webhook/observability/receivers.ts';
 import type { Changes } from './changes.ts';
 import type { ServerLink } from './link.ts';
 import type { People } from './people.ts';
@@ -37,6 +38,8 @@ export interface Sources {
   readonly webhookKeys?: readonly Uint8Array[];
   /** Without a server: finds the statement of a record in the published change bundles, by its digest. */
   readonly publishedRecord?: (digest: string) => Promise<Uint8Array | undefined>;
+  /** Without a server: the state of the receivers of notifications, as a server has stored it. */
+  readonly storedReceivers?: () => Promise<readonly ReceiverStatus[]>;
   /** The flags for reaching registries. Absent: only the Project's settings apply. */
   readonly registry?: Pick<RegistrySettings, 'plainHttp' | 'privateHosts' | 'tokenServices'>;
   /** The values of `--policy`. */

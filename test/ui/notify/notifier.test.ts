@@ -5,6 +5,7 @@ import { parseJson } from '../../../base/json/parse.ts';
 import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
 import { driftStatement } from '../../../engine/delivery/timeline/statements.ts';
 import { openNotifier } from '../../../ui/notify/index.ts';
+import { storedStatuses } from '../../../ui/notify/status.ts';
 import type { ApprovalState, Site } from '../../../ui/site/index.ts';
 import { readSummary } from '../../../ui/status.ts';
 import type { ReceiverStatus } from '../../../webhook/observability/receivers.ts';
@@ -310,6 +311,7 @@ describe('a failing receiver', () => {
       '/ops-token',
     ]);
     expect(seen.statuses[1]?.failure).toBe('the variable COUNTERSIGN_NOTIFY_UNSET is not set');
+    expect((await storedStatuses(world.site))[1]).toEqual({ ...seen.statuses[1], queued: 2 });
     await receiver.close();
   });
 });

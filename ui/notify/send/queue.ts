@@ -63,6 +63,8 @@ export function openQueue({
   }
 
   return async () => {
+    const fault = typeof send === 'string' ? send : undefined;
+    if (fault !== held.current().fault) await held.update((before) => ({ ...before, fault }));
     if (typeof send === 'string' || isGone) return dropOld();
     while (held.isHeld() && !signal.aborted) {
       const {

@@ -13,7 +13,6 @@ import type { Health, HealthState } from '../../../reports/summary/summary.ts';
 import { USUAL_LAG } from '../../changes/index.ts';
 import { PROTECTION_PART } from '../../health/protection.ts';
 import { receiverChecks } from '../../health/receivers.ts';
-import { storedStatuses } from '../../notify/status.ts';
 import type { HealthCheck, IndexedRecord, RecordIndex, Site } from '../../site/index.ts';
 import type { OverviewOptions } from './options.ts';
 
@@ -60,7 +59,7 @@ export async function overviewHealthOf(
 ): Promise<Health> {
   const checks = [
     ...(await ofServer(site)),
-    ...(site.server === undefined ? receiverChecks(await storedStatuses(site)) : []),
+    ...receiverChecks((await site.storedReceivers?.()) ?? []),
     ...ofIndex(site, lost),
     ...(await ofCoverage(site, options)),
     ...(await ofProject(site, options)),
