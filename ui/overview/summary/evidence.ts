@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The statements from which the overview tells how far a soak is. A server has them ready, also those of other clusters. Without a server,
-// the index of the ledger finds those about the sets that run, or that a waiting change rests on.
+// The statements from which the overview tells how far a soak is. A server has them ready, also those of other clusters. The index of the
+// ledger adds those about further sets that run. Without a server, it also finds those that a waiting change rests on.
 import { isInForce } from '../../../engine/delivery/timeline/timeline.ts';
 import { appliedImagesOf } from '../../../engine/process/evidence.ts';
 import type { AppliedImages, PromotionEvidence } from '../../../engine/process/facts.ts';
@@ -11,15 +11,15 @@ const MOST_STATEMENTS = 10;
 
 /** The evidence of these environments, or of more. Rejects with {AttestError} LEDGER_* or {UiError} UI_UNAVAILABLE */
 export async function evidenceIn(site: Site, environments: ReadonlySet<string>): Promise<PromotionEvidence> {
-  if (site.server?.evidence !== undefined) return site.server.evidence();
-  const wanted = await soakingSets(site, environments);
-  const applied: AppliedImages[] = [];
-  const revoked: PromotionEvidence['revoked'][number][] = [];
+  const known = await site.server?.evidence?.();
+  const wanted = known === undefined ? await soakingSets(site, environments) : undefined;
+  const [applied, revoked] = [[...(known?.applied ?? [])], [...(known?.revoked ?? [])]];
+  const stated = new Set(applied.map(({ environment, set }) => `${set} ${environment}`));
   for (const environment of environments) {
     const timelines = (await site.changes.timelines(environment)).map(({ timeline }) => timeline);
     const running = timelines.flatMap((one) => [...one.started.keys()].filter((set) => isInForce(one, set)));
-    for (const set of new Set([...running, ...(wanted.get(environment) ?? []).map((one) => one.set)]))
-      applied.push(...(await statementsOf(site, environment, set)));
+    for (const set of new Set([...running, ...(wanted?.get(environment) ?? []).map((one) => one.set)]))
+      if (!stated.has(`${set} ${environment}`)) applied.push(...(await statementsOf(site, environment, set)));
     revoked.push(
       ...timelines.flatMap((one) => [...one.revoked.keys()].map((digest) => ({ environment, digest }))),
     );

@@ -127,7 +127,9 @@ function statedIn(
   state: EnvironmentState | undefined,
 ): ReadonlyMap<string, Candidate> {
   const names = state?.changes && new Map(state.changes.running.map(({ set, name }) => [set, name]));
-  const isReplaced = ({ runs }: AppliedImages): boolean => runs.some(({ ended }) => ended === 'replaced');
+  // The statement about a set may also end the runs of the set before it.
+  const isReplaced = ({ runs, images }: AppliedImages): boolean =>
+    runs.some(({ image, ended }) => ended === 'replaced' && images.includes(image));
   const latest = new Map(
     applied.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time)).map((one) => [one.set, one]),
   );
