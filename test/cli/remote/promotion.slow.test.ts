@@ -49,7 +49,7 @@ async function signRuns(): Promise<void> {
   const signer = readSigner(read('state/key.pem'));
   const ledger = openState(shop.path('state'), signer, { now: () => new Date() });
   await ledger.append(await signStatement(Buffer.from(JSON.stringify(statement)), signer), signer);
-  ledger.close();
+  await ledger.close();
 }
 
 beforeAll(async () => {

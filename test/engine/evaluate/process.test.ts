@@ -518,7 +518,11 @@ describe('a role with lifts', () => {
   it('makes a check follow the revision that it has approved', () => {
     const documents = [documentOf(workload())];
     const { digest } = listSet(documents, false, { heading: { revision: 'approved' } });
-    const outline = { objects: { sha256: objectsDigest(listSet(documents, false)) }, revision: 'approved' };
+    const outline = {
+      objects: { sha256: objectsDigest(listSet(documents, false)) },
+      revision: 'approved',
+      deletes: 0,
+    };
     const { rules, change } = inputsOf({ ...BOTH, given: [{ digest, outline }] });
     const chosen = withSetVersion(change, rules, {
       stated: { checkout: 'own' },
