@@ -220,7 +220,7 @@ describe('a promotion', () => {
   it('is released after its soak, once Prometheus answers again', async () => {
     const { office, answer, run, end } = await openPromoting([APPROVER]);
     const asked = await deploy(office, WEB);
-    expect([asked.exit, asked.notBefore]).toEqual([7, undefined]);
+    expect([asked.exit, asked.notBefore, asked.err]).toEqual([7, undefined, expect.stringContaining('has not been ready there')]);
     await run(0.5);
     expect((await until(office, asked.id, (view) => view.notBefore !== undefined)).notBefore).toBe(end);
     expect((await office.as('bob', ['approve', asked.id])).out).toMatch(
