@@ -86,7 +86,7 @@ paths:
     get:
       operationId: getDecision
       summary: Says whether a decision lets its change through now
-      description: Poll this address while people approve, and follow `next`. The status is `allow` only if a verified record allows the same set and nothing has revoked that record. A job may read the decisions that were made with its own id token.
+      description: Poll this address while the change waits, and follow `next`. The status is `allow` only if a verified record allows the same set and nothing has revoked that record. A job may read the decisions that were made with its own id token.
       parameters:
         - name: id
           in: path
@@ -769,7 +769,7 @@ components:
             - pending
             - allow
             - deny
-          description: '`pending`: only approvals, or the check that counts them, are missing.'
+          description: '`pending`: only approvals, time, a lift, or the check that counts them are missing.'
         next:
           enum:
             - wait
@@ -780,6 +780,10 @@ components:
         pollSeconds:
           type: integer
           description: 'With `next: wait`, the time until the next request.'
+        notBefore:
+          type: string
+          format: date-time
+          description: With `pending`, the end of the soak and the freezes. Absent if the change waits for no time, or for an unknown one.
         reasons:
           type: array
           description: Empty for an allow.
@@ -813,6 +817,13 @@ components:
               count:
                 type: integer
                 description: The number of approvals that the role must give.
+              lifts:
+                type: array
+                items:
+                  enum:
+                    - freezes
+                    - promotion
+                description: Set if the role is not required. It is listed only while it can lift these, or if it has lifted them.
               given:
                 type: array
                 items:
@@ -984,6 +995,15 @@ components:
         remedy:
           type: string
           description: The next thing to do.
+        waitsFor:
+          type: array
+          items:
+            type: string
+          description: The rules of the soaks, metrics and freezes that hold it back.
+        notBefore:
+          type: string
+          format: date-time
+          description: From when it can pass without a lift.
         successor:
           type: string
           description: The digest of the set that has replaced it.
@@ -1046,6 +1066,13 @@ components:
                     type: string
                   count:
                     type: integer
+                  lifts:
+                    type: array
+                    items:
+                      enum:
+                        - freezes
+                        - promotion
+                    description: Set if the role is needed only to lift these.
                   given:
                     type: array
                     items:

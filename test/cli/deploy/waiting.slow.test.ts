@@ -212,7 +212,9 @@ describe('a promotion', () => {
       await ledger.append(await signStatement(Buffer.from(statement), signer), signer);
       await ledger.close();
       // The server expects no other writer of such statements. A check of another application makes it read them.
-      await deploy(office, { ...WEB, metadata: { name: 'other' } });
+      const other = { ...WEB, metadata: { name: 'other' } };
+      // After a jump of the clock, the server is ready again when it has polled its sources.
+      while ((await deploy(office, other)).err.includes('not ready')) await sleep(250);
     }
     return { office, answer, run, end: new Date(Date.parse(from) + 2 * HOUR_MS).toISOString() };
   }
@@ -220,16 +222,19 @@ describe('a promotion', () => {
   it('is released after its soak, once Prometheus answers again', async () => {
     const { office, answer, run, end } = await openPromoting([APPROVER]);
     const asked = await deploy(office, WEB);
-    expect([asked.exit, asked.notBefore, asked.err]).toEqual([7, undefined, expect.stringContaining('has not been ready there')]);
+    expect([asked.exit, asked.notBefore, asked.err]).toEqual([
+      7,
+      undefined,
+      expect.stringContaining('has not been ready there'),
+    ]);
     await run(0.5);
     expect((await until(office, asked.id, (view) => view.notBefore !== undefined)).notBefore).toBe(end);
     expect((await office.as('bob', ['approve', asked.id])).out).toMatch(
       /waits {2}soak .* in staging: 1h2\dm of 2h left/,
     );
     await run(1.5);
-    expect((await until(office, asked.id, (view) => view.trouble !== undefined)).trouble).toMatch(
-      /Prometheus.*503/,
-    );
+    const failing = await until(office, asked.id, ({ trouble = '' }) => trouble.includes('Prometheus'));
+    expect([failing.state, failing.note]).toEqual(['waiting', expect.stringMatching(/tried again: .*503/)]);
     answer.value = '2';
     const { statements } = await until(office, asked.id, isReleased);
     expect(statements).toHaveLength(2);
