@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
+import { storedFiles } from '../../../cli/install/files.ts';
 import { dataOf, objectsOf, podOf } from '../../deploy/objects.ts';
 import { countersign } from '../world.ts';
 
@@ -59,4 +60,33 @@ it("passes on the chart's reason for a refusal, and prints nothing", async () =>
     out: '',
     err: expect.stringContaining('the chart refuses these settings: replicas with separate ledgers'),
   });
+});
+
+it('gives the server the files of its teams, and the right to read the namespaces that they protect', async () => {
+  const team = 'environments: [{name: pay/live, require: [record]}]\n';
+  mkdirSync(join(folder, 'org', 'teams'), { recursive: true });
+  writeFileSync(join(folder, 'org', 'teams', 'pay.yaml'), team);
+  const file = join(folder, 'org', 'countersign.yaml');
+  writeFileSync(
+    file,
+    `apiVersion: countersign.dev/v1alpha1
+kind: Project
+include: [{files: teams/*.yaml, teams: [pay]}]
+environments: [{name: $team/live, tier: production, namespaces: [$team], packs: [{name: pss-baseline}]}]
+`,
+  );
+  const { out } = await countersign([
+    'install',
+    '--print',
+    '--project',
+    file,
+    '--image',
+    'registry.example/c:1',
+  ]);
+  const objects = objectsOf(out);
+  const stored = storedFiles(dataOf(objects, 'ConfigMap', 'countersign-project'), './teams/*.yaml');
+  expect(stored).toEqual([{ name: 'teams/pay.yaml', bytes: Buffer.from(team) }]);
+  expect(objects).toContainEqual(
+    expect.objectContaining({ kind: 'RoleBinding', metadata: expect.objectContaining({ namespace: 'pay' }) }),
+  );
 });

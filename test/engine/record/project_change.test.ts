@@ -35,3 +35,19 @@ it.each([
 ])('the sentence about %j is %j', (predicate, sentence) => {
   expect(projectChangeText(predicate)).toBe(sentence);
 });
+
+it('the statement of a Project with 6,000 environments fits, and still names the team that changed', () => {
+  const statementOf = (deployer: string, earlier?: unknown): string => {
+    const environments = Array.from({ length: 6000 }, (_, index) => ({
+      ...{ name: `team${index % 2000}/stage${index}`, tier: 'production' as const },
+      deployers: [index === 7 ? deployer : 'ann'],
+    }));
+    return projectStatement({ ...projectOf(FIRST), environments }, earlier, NOW);
+  };
+  const text = statementOf('bob', JSON.parse(statementOf('ann')).predicate);
+  expect(text.length).toBeLessThan(256 * 1024);
+  expect(JSON.parse(text).predicate.changes).toEqual([
+    expect.stringMatching(/^\+ authority \w{32} in team7$/),
+    expect.stringMatching(/^- authority \w{32} in team7$/),
+  ]);
+});
