@@ -6,6 +6,7 @@ import {
   sharedFreezes,
   soakText,
   splitName,
+  urgencyOf,
   type Way,
   wayName,
   withinTeam,
@@ -19,8 +20,8 @@ const MOST_WAYS = 15;
 
 /** One block with a row for each application, and below it the versions that come next. Those with such a version come first. */
 export function wayBlocks({ ways = [], time }: Overview): readonly Block[] {
-  const isMoving = ({ steps }: Way): number => Number(steps.some(({ next }) => next !== undefined));
-  const sorted = ways.toSorted((a, b) => isMoving(b) - isMoving(a));
+  const urgency = ({ steps }: Way): number => Math.max(...steps.map(({ next }) => urgencyOf(next)));
+  const sorted = ways.toSorted((a, b) => urgency(b) - urgency(a));
   const entries = someOf(sorted, (way) => wayEntries(way, new Date(time)), MOST_WAYS);
   return ways.length === 0 ? [] : [[`The way of ${plural(ways.length, 'application')}`, entries]];
 }

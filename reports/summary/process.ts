@@ -58,6 +58,10 @@ export const wayName = (team: string | undefined, application: string): string =
 export const withinTeam = (environment: string, team: string | undefined): string =>
   team !== undefined && environment.startsWith(`${team}/`) ? environment.slice(team.length + 1) : environment;
 
+/** The order of applications in a list: 2 for a soak that has failed, 1 for one that runs or is finished, and 0 without a next version. */
+export const urgencyOf = (next: NextVersion | undefined): number =>
+  next === undefined ? 0 : next.soak === 'running' || next.soak === 'finished' ? 1 : 2;
+
 /** The rest of a soak to the minute, rounded up, because `1 h` would be read as the time to come back. */
 function restText(ms: number): string {
   const minutes = Math.ceil(ms / 60_000);

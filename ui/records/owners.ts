@@ -25,12 +25,21 @@ export function jobRepositoryOf(
 /** The first group of each of the Project's people. */
 export type Groups = ReadonlyMap<string, string>;
 
-export const groupsOf = ({ found }: Pick<Sources, 'found'>): Groups =>
-  new Map(
-    (found()?.project.people ?? []).flatMap(({ name, groups: [first] = [] }) =>
-      first === undefined ? [] : [[name, first] as const],
-    ),
-  );
+/** Each query of the index asks for the groups, and a Project may have thousands of people. */
+const known = new WeakMap<object, Groups>();
+
+export function groupsOf({ found }: Pick<Sources, 'found'>): Groups {
+  const people = found()?.project.people ?? [];
+  const groups =
+    known.get(people) ??
+    new Map(
+      people.flatMap(({ name, groups: [first] = [] }) =>
+        first === undefined ? [] : [[name, first] as const],
+      ),
+    );
+  if (people.length > 0) known.set(people, groups);
+  return groups;
+}
 
 /** The people whose first group is this one. */
 export const membersOf = (groups: Groups, group: string): readonly string[] =>

@@ -52,10 +52,10 @@ export function barsPart(periods: readonly Period[], description: string): Html 
 /** The label below a bar. Only every n-th period gets one, counted from the newest. */
 const axisPart = (label: string, index: number, count: number, y: number): Part =>
   (count - 1 - index) % Math.ceil(count / LABELS) === 0
-    ? html`<text class="axis" x="${percent((index + 0.5) / count)}" y="${y}">${label}</text>`
+    ? html`<text class="axis${count > MOST_VALUES && index === count - 1 ? ' last' : ''}" x="${percent((index + 0.5) / count)}" y="${y}">${label}</text>`
     : undefined;
 
-/** With more bars than this, only the highest has room for its value. */
+/** With more bars than this, only the highest has room for its value, and the last label would be cut off. */
 const MOST_VALUES = 13;
 const SERIES_HEIGHT = 84;
 
@@ -65,7 +65,7 @@ const SERIES_HEIGHT = 84;
  */
 export function seriesPart(
   periods: readonly { readonly label: string; readonly value: number | undefined }[],
-  text: (value: number) => string,
+  { text, isCount }: { readonly text: (value: number) => string; readonly isCount?: true },
   description: string,
 ): Html {
   const top = most(periods.map(({ value = 0 }) => value));
@@ -73,14 +73,16 @@ export function seriesPart(
   const base = TEXT + (top === 0 ? 0 : SERIES_HEIGHT);
   const bars = periods.map(({ label, value }, index) => {
     const at = (share: number): string => percent((index + share) / periods.length);
-    const height = value ? Math.max(2, Math.round((SERIES_HEIGHT * value) / top)) : 0;
+    const height = value
+      ? Math.max(2, Math.round((SERIES_HEIGHT * value) / (isCount ? Math.max(LEAST_RANGE, top) : top)))
+      : 0;
     return [
       value === undefined || value === 0
         ? undefined
         : html`<rect class="series" x="${at(0.2)}" width="${percent(0.6 / periods.length)}" y="${base - height}" height="${height}"><title>${label}: ${text(value)}</title></rect>`,
       value === undefined || (periods.length > MOST_VALUES && index !== highest)
         ? undefined
-        : html`<text class="${value === 0 ? 'axis' : 'value'}" x="${at(0.5)}" y="${base - height - 5}">${text(value)}</text>`,
+        : html`<text class="${value === 0 ? 'axis' : 'value'}${index === highest ? '' : ' minor'}" x="${at(0.5)}" y="${base - height - 5}">${text(value)}</text>`,
       axisPart(label, index, periods.length, base + TEXT),
     ];
   });

@@ -49,7 +49,7 @@ const TABLES = `
 const CHARTS = `
 .chart { display: block; width: 100%; overflow: visible; font-size: .75rem; fill: var(--ink); text-anchor: middle; }
 .chart .axis { fill: var(--quiet); } .chart line { stroke: var(--rule); } .chart pattern path { stroke: var(--pen); stroke-width: 1.5; }
-.chart .series { fill: var(--pen); } .chart .denials { fill: var(--deny); } .chart .waivers { fill: url(#hatch); stroke: var(--pen); }
+.chart .last { text-anchor: end; } .chart .series { fill: var(--pen); } .chart .denials { fill: var(--deny); } .chart .waivers { fill: url(#hatch); stroke: var(--pen); }
 .spark { vertical-align: middle; fill: none; stroke: var(--ink); stroke-width: 1.5; stroke-linejoin: round; } .spark circle { fill: var(--ink); stroke: none; }
 .meter { display: block; width: 7rem; height: .375rem; margin-top: .375rem; background: var(--hair); fill: var(--ink); }
 .diff + .diff { margin-top: .75rem; }

@@ -33,7 +33,8 @@ export async function figuresOf(site: Site, options: FiguresOptions): Promise<Fi
   const keys = await followKeys(site)();
   const incomplete = unreadIn(site, await truncationOf(site));
   const visible = visibleEnvironments(site, scope);
-  const counted = new Set(environment === undefined ? lastOf(visible, keys.project) : [environment]);
+  const chosen = environment === undefined ? lastOf(visible, keys.project) : [environment];
+  const counted = new Set(chosen.filter((name) => team === undefined || (teamOf({ name }) ?? team) === team));
   const mondays = Array.from(
     { length: weeks },
     (_, week) => mondayOf(dayOf(now.getTime())) - 7 * (weeks - 1 - week),

@@ -23,6 +23,7 @@ import {
   type NextVersion,
   soakText,
   splitName,
+  urgencyOf,
   wayName,
   withinTeam,
 } from '../../../reports/summary/process.ts';
@@ -43,6 +44,8 @@ import { paged, sheetPart } from './parts.ts';
 const MOST_COLUMNS = 6;
 /** The table of environments has this many rows on the page. Its CSV file has all. */
 const MOST_ENVIRONMENTS = 50;
+/** Drift unfolds that table only up to this length. */
+const MOST_UNFOLDED = 12;
 
 /** One version of an application in an environment. `state` is absent for a version that runs as approved. */
 interface Version {
@@ -51,8 +54,8 @@ interface Version {
   readonly environment: string;
   readonly link: Part;
   readonly state: Part;
-  /** Whether it does not run yet. */
-  readonly isComing: boolean;
+  /** Applications are listed by this number: 0 for a version that runs, 3 for a held change, and else as `urgencyOf` says. */
+  readonly urgency: number;
 }
 
 const placeOf = (environment: string): string => withinTeam(environment, teamOf({ name: environment }));
@@ -68,9 +71,9 @@ function versionsIn(
   now: Date,
 ): readonly Version[] {
   const { running = [], waiting = [], blocked = [], unapplied = [] } = changes ?? {};
-  const version = ({ name, set }: NamedChange, state: Part, isComing = true): Version => ({
+  const version = ({ name, set }: NamedChange, state: Part, urgency = 3): Version => ({
     application: wayName(teamOf({ name: environment }), splitName(name)[0]),
-    ...{ environment, state, isComing },
+    ...{ environment, state, urgency },
     link: html`<a href="${ADDRESSES.change(environment, set)}" aria-label="${name} in ${environment}">${splitName(name)[1]}</a>`,
   });
   const waitPart = (one: WaitingChange): Part => {
@@ -90,7 +93,7 @@ function versionsIn(
           : one.stage === 'admitted'
             ? html`<span class="quiet">not confirmed</span>`
             : mark('warn', one.stage),
-        false,
+        0,
       ),
     ),
     ...waiting.map((one) => version(one, waitPart(one))),
@@ -118,7 +121,7 @@ function versionsOf({ environments, ways = [] }: Overview, now: Date): readonly 
     return [
       ...(runs === undefined || shown.has(environment)
         ? []
-        : [{ ...place, link: html`<span>${splitName(runs.name)[1]}</span>`, state: where, isComing: false }]),
+        : [{ ...place, link: html`<span>${splitName(runs.name)[1]}</span>`, state: where, urgency: 0 }]),
       ...(next === undefined || isRequested
         ? []
         : [
@@ -126,7 +129,7 @@ function versionsOf({ environments, ways = [] }: Overview, now: Date): readonly 
               ...place,
               link: html`<span class="quiet">next: ${splitName(next.name)[1]}</span>`,
               state: soakPart(next, environment, now),
-              isComing: true,
+              urgency: urgencyOf(next),
             },
           ]),
     ];
@@ -153,10 +156,11 @@ export function applicationsPart(
         : emptyPart('Ask an administrator for access to an environment.'),
     );
   const isComplete = incomplete.length === 0;
-  const isHeld = (versions: readonly Version[]): number => Number(versions.some(({ isComing }) => isComing));
+  const mostUrgent = (versions: readonly Version[]): number =>
+    Math.max(...versions.map(({ urgency }) => urgency));
   // Applications with a version that is on its way come first.
   const all = [...Map.groupBy(versionsOf(overview, request.now), (one) => one.application)].sort(
-    ([a, first], [b, second]) => isHeld(second) - isHeld(first) || a.localeCompare(b, 'en'),
+    ([a, first], [b, second]) => mostUrgent(second) - mostUrgent(first) || a.localeCompare(b, 'en'),
   );
   const { rows, next } = paged(all, query, (page) =>
     ADDRESSES.overview({ environment: request.environment, page }),
@@ -208,7 +212,7 @@ export function applicationsPart(
         : html`<p class="quiet">These are ${MOST_ENVIRONMENTS} of them, with drift and production first. The CSV file has all.</p>`,
       sheetPart(environmentsTable(listed, request), csvAddress('environments', request)),
     ],
-    listed === environments && environments.some(({ drift }) => drift?.state === 'differs'),
+    environments.length <= MOST_UNFOLDED && environments.some(({ drift }) => drift?.state === 'differs'),
   );
   return [
     section(

@@ -114,11 +114,11 @@ function filterPart({ teams }: Figures, { environment, team, weeks }: FiguresOpt
 }
 
 function chartPart(name: FigureName, figures: Figures, csv: string): Html {
-  const { title, meaning, value, text, result } = FIGURES[name];
+  const { title, meaning, value, result } = FIGURES[name];
   const sentence = result(figures.total, figures.weeks.length);
   const chart = seriesPart(
     figures.weeks.map((week) => ({ label: dayText(new Date(week.from)), value: value(week) })),
-    text,
+    FIGURES[name],
     `${title}, by week. ${sentence} The table below has the numbers.`,
   );
   const table = fold('The same as a table', tablePart(weeksTable(name, figures, false)));

@@ -13,5 +13,5 @@ export const OVERVIEW_STYLE = `
 .ov-sort { display: flex; flex-wrap: wrap; align-items: baseline; gap: .5rem 2.5rem; margin-bottom: 1.5rem; font-size: .875rem; } .ov-sort b { font-size: .8125rem; font-weight: 600; } .ov-sort .tabs ul { gap: 0 .875rem; }
 .ov-sheet .sheet td:not(.figure) > div { min-width: 0; } .ov-sheet .sheet td { overflow-wrap: break-word; } .ov-sheet .sheet td code { overflow-wrap: anywhere; }
 .ov-sheet .sheet td:has(.mark, time) { min-width: 6rem; }
-@media (min-width: 75rem) { .ov-sheet thead th { white-space: nowrap; } }
-@media (max-width: 45.99rem) { .ov-trend .chart { font-size: .625rem; } }`;
+@media (min-width: 75rem) { .ov-sheet thead th, .ov-line .ov-sheet tbody th a { white-space: nowrap; } }
+@media (max-width: 45.99rem) { .ov-trend .chart { font-size: .625rem; } .ov-figure .minor { display: none; } }`;

@@ -31,6 +31,7 @@ export interface Figure {
   /** The height of a bar. Undefined for a week without a measurement. */
   value(values: FigureValues): number | undefined;
   text(value: number): string;
+  readonly isCount?: true;
   /** The result for a whole period, in a sentence. */
   result(total: FigureValues, weeks: number): string;
   readonly columns: readonly Column<FigureValues>[];
@@ -84,6 +85,7 @@ export const FIGURES: Readonly<Record<FigureName, Figure>> = {
     meaning: 'Each deployment and each rollback is a change.',
     value: ({ changes }) => changes,
     text: numberText,
+    isCount: true,
     result: ({ changes }, weeks) => `The mean is ${numberText(changes / weeks)}.`,
     columns: [counting('Changes', 'changes')],
   },
@@ -119,6 +121,7 @@ export const FIGURES: Readonly<Record<FigureName, Figure>> = {
     meaning: 'These are uses of waivers and of break-glass, and lifts of a freeze or a promotion.',
     value: exceptionsIn,
     text: numberText,
+    isCount: true,
     result: (total) =>
       `There ${exceptionsIn(total) === 1 ? 'was' : 'were'} ${plural(exceptionsIn(total), 'exception')}.`,
     columns: [
@@ -132,6 +135,7 @@ export const FIGURES: Readonly<Record<FigureName, Figure>> = {
     meaning: 'Only a server that watches a protected environment finds drift.',
     value: ({ drift }) => drift,
     text: numberText,
+    isCount: true,
     result: ({ drift }) => `${plural(drift, 'object')} began to differ from what is approved.`,
     columns: [counting('Objects that drifted', 'drift')],
   },
