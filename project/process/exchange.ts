@@ -9,7 +9,7 @@ import { wantedSoaksMs } from '../../engine/process/stages.ts';
 import type { EvidenceQuery } from '../ledger/evidence.ts';
 import type { ServerRequest } from '../server/connection.ts';
 
-export const EVIDENCE_PATH = '/v1/applied?about=images';
+const EVIDENCE_PATH = '/v1/applied?about=images';
 
 export interface EvidenceQuestion {
   readonly name: string;
