@@ -4,6 +4,7 @@ import { cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expectParts, expectSame } from '../checks/tally.ts';
 import { until } from '../registration/scene.ts';
+import type { Message } from './receiver.ts';
 import type { Stage } from './stage.ts';
 import type { Delivered } from './weekend.ts';
 
@@ -33,6 +34,16 @@ async function notified({ receiver: { messages } }: Stage, { id }: Delivered): P
     await until(`${name} has a message with ${parts.join(', ')}`, () =>
       sentTo(name).some(({ body }) => parts.every((part) => body.includes(part))),
     );
+  const isApplied = ({ body }: Message): boolean => /"change\.applied".*"application":"pay"/.test(body);
+  await until('the first version, the second and the rollback are told', () => {
+    return (
+      new Set(
+        sentTo('LOG')
+          .filter(isApplied)
+          .map(({ body }) => body),
+      ).size === 3
+    );
+  });
   expectSame(
     'unsigned messages',
     sentTo('LOG').filter(({ isSigned }) => !isSigned),

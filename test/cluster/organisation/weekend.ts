@@ -35,12 +35,13 @@ export async function weekend(stage: Stage): Promise<Delivered> {
 
   clock.moveTo(clock.at('Friday', '14:30'));
   await step('a new version passes staging, and waits for its soak and an approval', async () => {
+    await guide.run('review', alice);
     await guide.run('staging', alice);
     await signedRun(stage, digestOf('pay', 2));
     const [asked = '', status = ''] = await ask();
     expectRules(asked, ['process.soak']);
     expectParts('deploy', asked, ['bob', 'carol']);
-    expectParts('status', status, ['soak', 'weekend']);
+    expectParts('status', status, ['soaks in staging for another', 'weekend']);
     id = idIn(asked);
   });
 
@@ -71,12 +72,13 @@ export async function weekend(stage: Stage): Promise<Delivered> {
     await guide.run('approve', stage.terminal('bob', { ID: id }));
     expectRules((await ask())[0] ?? '', ['process.freeze']);
   });
-  const deploying = guide.run('production', alice);
-  deploying.catch(() => undefined);
-  await check('a lost node heals during the freeze', () => heal(stage));
   await check("a manager's approval lifts the freeze and the soak for one set, and for no other", () =>
     lift(stage),
   );
+  const deploying = guide.run('production', alice);
+  // A failure shows when the result is awaited.
+  deploying.catch(() => undefined);
+  await check('a lost node heals during the freeze', () => heal(stage));
   await step('on Monday the server releases the version, and the waiting deploy applies it', async () => {
     expectSame('image in the freeze', await imageInProduction(stage, 'pay'), imageOf('pay'));
     clock.moveTo(clock.at('Monday', '8:00'));
@@ -109,7 +111,7 @@ async function lift(stage: Stage): Promise<void> {
   expectRules(asked, ['process.freeze', 'process.soak']);
   const ID = idIn(asked);
   await guide.run('lift', stage.terminal('carol', { ID }));
-  await run('alice', `${deploy} --no-wait`, 7, ['bob']);
+  await run('alice', `${deploy} --no-wait`, 7, ['waiting for bob']);
   await guide.run('approve', stage.terminal('bob', { ID }));
   await run('alice', deploy);
   expectSame('image', await imageInProduction(stage, 'urgent'), imageOf('urgent'));
