@@ -17,6 +17,8 @@ const CLAIM_MS = 3_000;
 const FOLLOW_MS = 1_000;
 /** After a long pass, the pause is this many times as long, so that many receivers leave the processor to others. */
 const PAUSE_FACTOR = 4;
+/** On a busy machine a pass is long without being costly, and messages must still come soon. */
+const MOST_PAUSE_MS = 5_000;
 /** The time that a message on its way gets when the server stops. */
 const CLOSE_MS = 1_000;
 
@@ -137,7 +139,8 @@ export function openNotifier(site: Site, { origin, sinceMs, report }: NotifierSe
     repeat(FOLLOW_MS / 4, async () => {
       const beganMs = performance.now();
       await follow();
-      return Math.max(hasMore ? 0 : FOLLOW_MS, PAUSE_FACTOR * (performance.now() - beganMs));
+      const pauseMs = Math.min(MOST_PAUSE_MS, PAUSE_FACTOR * (performance.now() - beganMs));
+      return Math.max(hasMore ? 0 : FOLLOW_MS, pauseMs);
     }),
   ];
   return {

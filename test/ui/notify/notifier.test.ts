@@ -69,7 +69,7 @@ async function serverWith(notify: string, given: Given = {}) {
   }
   const notifier = await start();
   /** Moves the clock, and returns the titles that arrive. */
-  async function later(ms: number, ...records: Parameters<typeof world.add>) {
+  async function later(ms: number, ...records: readonly (ReturnType<typeof check> | Uint8Array)[]) {
     seen.nowMs += ms;
     await world.add(...records);
     await notifier.runOnce();
