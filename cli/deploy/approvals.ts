@@ -32,7 +32,7 @@ export function deadlineOf(
 }
 
 /** When a run began to wait, and its `--timeout`. */
-export interface Patience {
+interface Patience {
   readonly startMs: number;
   readonly timeoutMs: number | undefined;
 }

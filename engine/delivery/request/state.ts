@@ -19,7 +19,7 @@ import { type ChangeState, type ChangeSummary, ID_DIGITS } from './view.ts';
 
 export type { RequestFacts } from './request.ts';
 
-export interface ChangeStatus
+interface ChangeStatus
   extends Pick<ChangeSummary, 'state' | 'note' | 'approvals' | 'waitsFor' | 'notBefore'> {
   /** Why a new check of a waiting change may give another result: people have signed, or a soak or a freeze has changed. */
   readonly due?: 'people' | 'time';
