@@ -67,14 +67,17 @@ export function deletedTogetherWith(
 }
 
 const HOOKS = ['helm.sh/hook', 'argocd.argoproj.io/hook'];
+
+export const hasHookAnnotation = (value: unknown): boolean =>
+  HOOKS.some((key) => textAt(value, 'metadata', 'annotations', key) !== undefined);
+
 const hooks = new WeakMap<ApprovedObject, boolean>();
 
 /** Whether an approved object is a hook of Helm or Argo CD. These tools create a hook only in some operations, and delete it again. */
 export function isHook(object: ApprovedObject): boolean {
   const known = hooks.get(object);
   if (known !== undefined) return known;
-  const value = parseApproved(object);
-  const found = HOOKS.some((key) => textAt(value, 'metadata', 'annotations', key) !== undefined);
+  const found = hasHookAnnotation(parseApproved(object));
   hooks.set(object, found);
   return found;
 }

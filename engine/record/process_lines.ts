@@ -60,8 +60,11 @@ const metricText = ({
 const freezeText = ({ reason, start, end }: Freeze): string =>
   `${JSON.stringify(reason)} from ${shortTime(start)} ${end === undefined ? 'without an end' : `to ${shortTime(end)}`}`;
 
-function liftText({ what, role, breakGlass }: Lift, rule: ProcessFields['approvalRule']): string {
+function liftText(
+  { what, role, breakGlass }: Lift,
+  { got = [] }: Partial<NonNullable<ProcessFields['approvalRule']>> = {},
+): string {
   if (role === undefined) return `${what}, by break-glass sha256:${breakGlass}`;
-  const people = (rule?.got ?? []).filter((one) => one.role === role).map(({ person }) => person);
+  const people = got.filter((one) => one.role === role).map(({ person }) => person);
   return `${what}, by ${people.join(', ')} as ${JSON.stringify(role)}`;
 }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out which images the sets in force want, and whether each of them runs at this moment. runs.ts joins these sightings to intervals.
-import { isRecord } from '../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { bytewise } from '../../../base/text.ts';
 import { idOf, imagesOf, type JsonValue } from '../../manifest/index.ts';
 import type { ImageRun } from '../../process/facts.ts';
+import { hasLastingPods } from '../../process/images.ts';
 import type { ApprovedObject, ApprovedSet } from '../bundle/set.ts';
 import { type Inspection, isStored } from '../drift/inspection.ts';
 import { isStoredAs, versionOf } from '../drift/matching.ts';
-import { keepsPods } from '../drift/pods.ts';
 import { cachedPaths, unpack } from '../drift/stored.ts';
 import { isHook, isJob } from '../ids.ts';
 import type { Situation } from '../situation.ts';
@@ -50,7 +49,7 @@ function holdersIn({ objects }: ApprovedSet): readonly ImageHolder[] {
       const value = parseJsonBytes(object.json);
       const images = digestsIn(value);
       if (images.length === 0) return [];
-      return [{ id, object, images, isLasting: isRecord(value) && keepsPods(value) && !isHook(object) }];
+      return [{ id, object, images, isLasting: hasLastingPods(value) }];
     });
   holders.set(objects, found);
   return found;

@@ -23,6 +23,21 @@ const read = (name: string): string => readFileSync(shop.path(name), 'utf8');
 const run = (argv: readonly string[], env: Record<string, string> = {}) =>
   countersign(argv, { now: () => new Date(), env });
 
+const CLOSE_RULE = `# METADATA
+# scope: package
+# title: "Errors stay well below their limit"
+# description: "No metric of a promotion is 4."
+# custom:
+#   severity: low
+#   controls: []
+#   remedy: "look at the errors"
+package countersign.rules.errors.close
+
+import rego.v1
+
+warn contains {"msg": "the errors are close to their limit"} if input.context.promotion.metrics[_].values == ["4"]
+`;
+
 /** The values of the next answers. Undefined: Prometheus is down. */
 let values: readonly string[] | undefined;
 let queries: string[] = [];
@@ -57,7 +72,10 @@ beforeAll(async () => {
   await (await serve(shop)).stop();
   await signRuns();
   const own = JSON.parse(read('state/trust.json'));
-  const pipeline = generateKeyPair();
+  const [pipeline, maria] = [generateKeyPair(), generateKeyPair()];
+  shop.put('maria.pem', maria.privateKeyPem);
+  shop.put('server/signed/.keep', '');
+  shop.put('server/policy/close.rego', CLOSE_RULE);
   shop.put('pipeline.pem', pipeline.privateKeyPem);
   shop.put('job/young.yaml', podOf('web').replace(SOAKED, SOAKING));
   const metric = {
@@ -78,11 +96,20 @@ beforeAll(async () => {
           callers: 'any',
         },
         promotion: { from: ['staging'], soak: '2h', metrics: [metric] },
+        approvals: [{ role: 'release', count: 1, from: ['maria'], lifts: ['promotion'] }],
       },
     ],
     ...{ recordSources: [{ ledger: 'own' }], webhookKeys: ['server'] },
+    people: [
+      { name: 'alice', keys: ['pipeline'] },
+      { name: 'maria', keys: ['maria'] },
+    ],
+    statements: { directory: 'signed' },
     trust: {
-      keys: keys.map(([name, publicKey]) => ({ name, publicKey, uses: ['record'], environments: ['*'] })),
+      keys: [
+        ...keys.map(([name, publicKey]) => ({ name, publicKey, uses: ['record'], environments: ['*'] })),
+        { name: 'maria', publicKey: maria.publicKeyPem, uses: ['approval'], environments: ['*'] },
+      ],
       logs: own.logs,
     },
   };
@@ -150,7 +177,10 @@ describe.each(['--record', '--server'])('check %s', (way) => {
   });
 
   it('allows after the soak, with a change bundle that verifies offline', async () => {
-    expect(await check('web', ['4'])).toMatchObject({ exit: 0 });
+    expect(await check('web', ['4'])).toMatchObject({
+      exit: 0,
+      out: expect.stringContaining('[errors.close]'),
+    });
     expect(queries).toEqual([`sum(errors{namespace="stage",job="web"}[2h]) at ${ago(10)}`]);
     values = undefined;
     const lines = {
@@ -160,6 +190,24 @@ describe.each(['--record', '--server'])('check %s', (way) => {
     expect(await run(['verify', 'change', bundle, ...target])).toMatchObject(lines);
     expect(await run(['verify', 'record', record, ...target])).toMatchObject(lines);
   });
+});
+
+it('a lift lets a young image through, and the views and the compliance report show it', async () => {
+  const [change, state] = [
+    [shop.path('job/young.yaml'), ...target],
+    ['--state', shop.path('state')],
+  ];
+  await run(['approve', ...change, '--role', 'release', '--key', shop.path('maria.pem')]);
+  const signing = ['--key', shop.path('pipeline.pem'), '--record', shop.path('lifted.json')];
+  const checked = await run(['check', ...change, ...state, ...signing, '--format', 'json']);
+  const { id, verdict } = JSON.parse(checked.out);
+  expect(verdict).toBe('allow');
+  const about = [...state, '--project', project];
+  const lift = 'promotion, by maria as "release"';
+  expect((await run(['records', 'show', id, ...about])).out).toContain(`lift           ${lift}`);
+  expect((await run(['explain', id, ...about])).out).toContain(`Lift: ${lift}`);
+  const report = ['report', 'controls', '--framework', 'soc2', '--from', '2020-01-01', '--to', '2100-01-01'];
+  expect((await run([...report, ...about])).out).toContain(`1 lift of a promotion by role "release": ${id}`);
 });
 
 it('a replay repeats all these decisions without Prometheus', async () => {
@@ -175,7 +223,7 @@ it('a replay repeats all these decisions without Prometheus', async () => {
   ]);
   expect({ exit, out, err, queries }).toMatchObject({
     exit: 0,
-    out: expect.stringContaining('6 records: 6 the same, 0 differ'),
+    out: expect.stringContaining('7 records: 7 the same, 0 differ'),
     queries: [],
   });
 });

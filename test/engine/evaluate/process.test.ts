@@ -260,6 +260,27 @@ describe('a promotion', () => {
     expect(relationsOf(record)[1]?.[1]).toMatch(/: failed$/);
   });
 
+  it('requires ready pods of every lasting workload, but not of a Pod that is a hook', () => {
+    const spec = { containers: [{ name: 'web', image: REF }] };
+    const hook = { name: 'web', annotations: { 'helm.sh/hook': 'test' } };
+    const objects: readonly JsonValue[] = [
+      { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'web' }, spec },
+      {
+        apiVersion: 'argoproj.io/v1alpha1',
+        kind: 'Rollout',
+        metadata: { name: 'web' },
+        spec: { template: { spec } },
+      },
+      { apiVersion: 'apps/v1', kind: 'Deployment', metadata: hook, spec: { template: { spec } } },
+      { apiVersion: 'v1', kind: 'Pod', metadata: hook, spec },
+      { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: 'web' }, spec: { template: { spec } } },
+    ];
+    const lasting = objects
+      .flatMap((one) => setImagesOf([documentOf(one)]))
+      .map(({ isLasting }) => isLasting);
+    expect(lasting).toEqual([true, true, true, undefined, undefined]);
+  });
+
   it('needs no soak for a change of configuration', () => {
     const known = check({
       promotion: PROMOTION,
