@@ -41,6 +41,11 @@ export function readKeyPem(file: string, system: KeySystem): string {
 
 /** The text of a key file, encrypted or not. @throws {AttestError} KEY_UNREADABLE */
 export function readKeyText(file: string): string {
+  // A pipeline's variable often holds the key itself, and the error below would print it.
+  if (file.includes('-----BEGIN'))
+    throw new AttestError('KEY_UNREADABLE', 'the text of a key was given in place of its path', {
+      hint: 'write the key to a file, and pass the path of that file',
+    });
   try {
     return readFileSync(file, 'utf8');
   } catch (cause) {
