@@ -40,7 +40,7 @@ export async function morning(stage: Stage): Promise<void> {
     ids.set(name, idIn(await run('alice', `countersign deploy ${writeApplication(stage, name)} ${STAGING}`)));
     await signedRun(stage, digestOf(name));
   };
-  clock.moveTo(clock.at('Friday', '8:00'));
+  await stage.moveTo(clock.at('Friday', '8:00'));
   await step('both teams deploy to staging, and its server signs since when the pods are ready', async () => {
     await Promise.all([
       ...['broken', 'revoked', 'silent', 'noisy', 'late'].map(toStaging),
@@ -51,18 +51,18 @@ export async function morning(stage: Stage): Promise<void> {
   });
   const endMs = Date.parse((await signedRun(stage, digestOf('pay'))).from) + SOAK_MS;
 
-  clock.moveTo(clock.at('Friday', '9:00'));
+  await stage.moveTo(clock.at('Friday', '9:00'));
   let resumedMs = 0;
   await step('the pods of one application fail for a moment, which ends its run', async () => {
     resumedMs = await interrupt(stage);
   });
 
   // The clock stops a second before the end, however long the commands take.
-  clock.moveTo(endMs - MINUTE_MS, endMs - 1000);
+  await stage.moveTo(endMs - MINUTE_MS, endMs - 1000);
   await check('denied: 119 of 120 minutes', () =>
     expectHeld(stage, FIRST, 'process.soak', passesFrom(endMs)),
   );
-  clock.moveTo(endMs);
+  await stage.moveTo(endMs);
   await step('after 120 minutes the same change reaches production', async () => {
     const output = await run('alice', `countersign deploy ${FIRST} ${PRODUCTION}`);
     expectSame('warnings', output.match(/^warning: .*/gm), null);

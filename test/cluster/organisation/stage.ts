@@ -4,11 +4,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Document, parseDocument } from 'yaml';
+import { parseJson } from '../../../base/json/parse.ts';
 import { makeKey } from '../../attest/ssh/openssh.ts';
-import { field, must } from '../api.ts';
+import { call, field, must } from '../api.ts';
 import { expectParts } from '../checks/tally.ts';
 import type { PartSetting } from '../part.ts';
 import { type Running, start } from '../process.ts';
+import { until } from '../registration/scene.ts';
 import { openTerminal, runCommand, type Script, scriptOf, type Terminal } from '../script.ts';
 import { startWholeCluster, type WholeCluster } from '../whole.ts';
 import { type Clock, startClock } from './clock.ts';
@@ -33,6 +35,8 @@ export interface Stage {
   readonly work: string;
   /** The public SSH key of each of `PEOPLE`. */
   readonly keys: readonly string[];
+  /** Moves the clock, and waits until the servers have read their record sources at the new time. They decide nothing before. */
+  moveTo(timeMs: number, limitMs?: number): Promise<void>;
   check(text: string, attempt: () => Promise<unknown>): Promise<void>;
   /** A check that the later ones build on. The part ends if it fails. */
   step(text: string, attempt: () => Promise<unknown>): Promise<void>;
@@ -86,6 +90,10 @@ export async function onStage(setting: PartSetting, play: (stage: Stage) => Prom
     const stage: Stage = {
       ...{ test, live, clock, receiver, prometheus, work, terminal, check, guide: scriptOf(GUIDE) },
       keys: PEOPLE.map((person) => makeKey(join(homeOf(person), '.ssh', 'id_ed25519'))),
+      async moveTo(timeMs, limitMs) {
+        clock.moveTo(timeMs, limitMs);
+        for (const cluster of [test, live]) await until('no source blocks', () => hasReadSources(cluster));
+      },
       async step(text, attempt) {
         const failed = tally.failed();
         await check(text, attempt);
@@ -128,6 +136,13 @@ export async function onStage(setting: PartSetting, play: (stage: Stage) => Prom
   } finally {
     await Promise.all(stops.map((stop) => stop()));
   }
+}
+
+async function hasReadSources({ access, state }: Cluster): Promise<boolean> {
+  const read = (file: string): string => readFileSync(join(state, file), 'utf8');
+  const url = `https://127.0.0.1:${field(parseJson(read('launch.json')), 'port')}`;
+  const { message } = await call({ ...access, url, ca: read('ca.crt'), token: '' }, 'GET', '/metrics');
+  return message.match(/(?<=^countersign_record_source_blocking\S* )\d/gm)?.includes('1') === false;
 }
 
 /** A context for each cluster, and no current one. */

@@ -33,7 +33,7 @@ export async function weekend(stage: Stage): Promise<Delivered> {
   const ask = async (): Promise<readonly string[]> => guide.run('ask', alice);
   let [id, output] = ['', ''];
 
-  clock.moveTo(clock.at('Friday', '14:30'));
+  await stage.moveTo(clock.at('Friday', '14:30'));
   await step('a new version passes staging, and waits for its soak and an approval', async () => {
     await guide.run('review', alice);
     await guide.run('staging', alice);
@@ -45,7 +45,7 @@ export async function weekend(stage: Stage): Promise<Delivered> {
     id = idIn(asked);
   });
 
-  clock.moveTo(clock.at('Friday', '15:30'));
+  await stage.moveTo(clock.at('Friday', '15:30'));
   await step('another set is allowed before the freeze, and is not applied yet', async () => {
     const asked = await run(
       'alice',
@@ -58,9 +58,9 @@ export async function weekend(stage: Stage): Promise<Delivered> {
     await until('it would be admitted', async () => (await runCommand(dryRun, alice)).code === 0);
   });
 
-  clock.moveTo(clock.at('Friday', '17:00'));
+  await stage.moveTo(clock.at('Friday', '17:00'));
   await check('denied: a set that was allowed before the freeze, and is applied in it', async () => {
-    // Right after a jump of the clock, the server has not heard of its sources for too long.
+    // Right after a jump of the clock, the server may also lack recent news from staging.
     await until('the freeze is the reason', async () => {
       const { code, output: denial } = await runCommand(kubectlApply('late'), alice);
       expectSame(`exit code (${denial})`, code, 1);
@@ -81,12 +81,12 @@ export async function weekend(stage: Stage): Promise<Delivered> {
   await check('a lost node heals during the freeze', () => heal(stage));
   await step('on Monday the server releases the version, and the waiting deploy applies it', async () => {
     expectSame('image in the freeze', await imageInProduction(stage, 'pay'), imageOf('pay'));
-    clock.moveTo(clock.at('Monday', '8:00'));
+    await stage.moveTo(clock.at('Monday', '8:00'));
     [output = ''] = await deploying;
     expectSame('image', await imageInProduction(stage, 'pay'), imageOf('pay', 2));
   });
 
-  clock.moveTo(clock.at('Monday', '10:00'));
+  await stage.moveTo(clock.at('Monday', '10:00'));
   await check('a freeze without an end stops kubectl where no record is required', () => incident(stage));
   await check('the version is rolled back during that freeze', async () => {
     await guide.run('rollback', alice);
