@@ -9,9 +9,9 @@ import { writeKey, writePlain } from './text.ts';
 
 /** The characters that are accepted in a plain scalar of a flow collection. Readers of YAML 1.1 differ about others. */
 const SAFE = new Uint8Array(256);
-for (const character of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./$@+=-')
+for (const character of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_./$@+=*-')
   SAFE[character.charCodeAt(0)] = 1;
-const NOT_FIRST = new Set([...'@=-'].map((character) => character.charCodeAt(0)));
+const NOT_FIRST = new Set([...'@=*-'].map((character) => character.charCodeAt(0)));
 
 /** Writes the collection in brackets or braces at `scan.at`, and moves to its end. It must be on one line. */
 export function writeFlow(scan: Scan): void {
@@ -93,6 +93,8 @@ function value(scan: Scan): void {
 
 function plainEnd({ bytes, at }: Scan): number {
   let to = at;
-  while (SAFE[bytes[to] ?? 0] === 1) to++;
+  // A single space between two such characters belongs to the scalar.
+  while (SAFE[bytes[to] ?? 0] === 1)
+    to += bytes[to + 1] === CHAR.space && SAFE[bytes[to + 2] ?? 0] === 1 ? 2 : 1;
   return to === at || NOT_FIRST.has(bytes[at] ?? 0) ? giveUp() : to;
 }

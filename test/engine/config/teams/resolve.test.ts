@@ -333,7 +333,9 @@ environments:
 
   it('make a rule stricter in all environments with one edit', () => {
     const modes = (mode: string): unknown =>
-      read(mainOf([`rules: {a: ${mode}}`], SMALL)).environments.flatMap(({ rules }) => rules ?? []);
+      read(mainOf([`rules: {a: ${mode}}`], SMALL)).environments.flatMap(({ rules }) =>
+        rules ? [rules] : [],
+      );
     expect(['warn', 'deny'].map(modes)).toEqual([
       [{ a: 'warn' }, { a: 'warn' }],
       [{ a: 'deny' }, { a: 'deny' }],
