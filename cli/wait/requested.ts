@@ -20,7 +20,9 @@ export const changeIdOf = ({ positionals: [id = '', second] }: Args): string | u
   second === undefined && CHANGE_ID.test(id) && !existsSync(id) ? id : undefined;
 
 function noteOf({ state, note, approvals }: ChangeSummary): string {
-  const missing = new Set(state === 'waiting' ? requiredRules(approvals).flatMap((role) => role.missing) : []);
+  const missing = new Set(
+    state === 'waiting' ? requiredRules(approvals).flatMap((role) => role.missing) : [],
+  );
   return missing.size === 0 ? note : `${note}; these may approve: ${[...missing].join(', ')}`;
 }
 

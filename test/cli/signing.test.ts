@@ -157,7 +157,11 @@ describe('sign', () => {
       `cannot read ${JSON.stringify(folder)}: it is not a regular file`,
     ],
     [['sign', artefact, '--key', at('nothing.pem')], 5, '[KEY_UNREADABLE]'],
-    [['sign', artefact, '--key=-----BEGIN PRIVATE KEY-----'], 5, 'the text of a key was given in place of its path'],
+    [
+      ['sign', artefact, '--key=-----BEGIN PRIVATE KEY-----'],
+      5,
+      'the text of a key was given in place of its path',
+    ],
     [
       ['sign', artefact, '--key', at('plain.pem'), '--key-password-file', at('password')],
       2,
