@@ -128,6 +128,19 @@ describe('a freeze', () => {
     expect(await office.admit('web', '1')).toBe(true);
   });
 
+  it('that begins during a break-glass releases no waiting change, until its requester asks again', async () => {
+    const office = await openWith({ freezes: freezeIn(1, 2).freezes, breakGlass: { from: ['approvers'] } });
+    const { id } = await deploy(office, configMap('web'));
+    const glass = ['break-glass', '--env', 'production', '--incident', 'INC-9', '--for', '4h'];
+    expect((await office.as('carol', glass)).exit).toBe(0);
+    office.pass(2 * HOUR_MS);
+    await sleep(6_500);
+    expect((await read(office, id)).note).toMatch(/^it waits for 1 approval and the end of a freeze/);
+    expect((await deploy(office, configMap('web'), ['--timeout', '0s', '--', 'true'])).state).toBe(
+      'released',
+    );
+  });
+
   it('that begins between the release and the apply makes deploy wait again, and a rollback passes the next', async () => {
     const [first, second] = [freezeIn(1, 2), freezeIn(60, 2)];
     const office = await openWith({ freezes: [...first.freezes, ...second.freezes], approvals: [RELEASE] });

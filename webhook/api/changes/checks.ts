@@ -18,6 +18,7 @@ import {
 import { isInForce } from '../../../engine/delivery/timeline/timeline.ts';
 import type { Decision } from '../../../engine/index.ts';
 import { FREEZE_RULE, isProcessRule } from '../../../engine/process/rules.ts';
+import { processRulesOf } from '../../../engine/process/state.ts';
 import { awaitedOf } from '../../../engine/process/waiting.ts';
 import { WebhookError } from '../../error.ts';
 import type { CheckFacts, CheckResult } from '../check/checking.ts';
@@ -94,6 +95,8 @@ export async function release(change: RequestedChange, context: ChangesContext):
   const result = await evaluateAgain(change, context);
   if (result.decision.setDigest !== change.set)
     throw new WebhookError('INTERNAL', 'the stored objects of a change make another set');
+  // Time makes every waiting change due, also one without approvals. So only a request of a person may use a break-glass.
+  if (result.decision.basis === 'break-glass' && processRulesOf(before.environment) !== undefined) return;
   // A lift counts only if it is needed, and the check has just found out whether it is.
   const { process } = result.requested;
   const expected = countedNow({ ...change, ...(process && { process }) }, before).map(({ digest }) => digest);
