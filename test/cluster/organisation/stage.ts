@@ -138,11 +138,12 @@ export async function onStage(setting: PartSetting, play: (stage: Stage) => Prom
   }
 }
 
+/** Each server has one source, its own ledger. */
 async function hasReadSources({ access, state }: Cluster): Promise<boolean> {
   const read = (file: string): string => readFileSync(join(state, file), 'utf8');
   const url = `https://127.0.0.1:${field(parseJson(read('launch.json')), 'port')}`;
   const { message } = await call({ ...access, url, ca: read('ca.crt'), token: '' }, 'GET', '/metrics');
-  return message.match(/(?<=^countersign_record_source_blocking\S* )\d/gm)?.includes('1') === false;
+  return /^countersign_record_source_blocking\{.*\} 0$/m.test(message);
 }
 
 /** A context for each cluster, and no current one. */
