@@ -7,6 +7,7 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { findProject, PROJECT_FILE } from '../../project/project.ts';
 import type { Args, Command } from '../args.ts';
+import { UsageError } from '../exit.ts';
 
 /** The end of a name such as `review/*`. Most Projects have none, and need not be loaded here. */
 const PATTERN_END = /\/\*(?![\w./*])/;
@@ -14,7 +15,13 @@ const PATTERN_END = /\/\*(?![\w./*])/;
 /** These commands create an environment, or take a namespace for another purpose than objects. */
 const AS_TYPED: readonly string[] = ['protect', 'init', 'serve'];
 
-/** Replaces an instance by its environment, and makes its namespace the default. The command itself reports an invalid Project. */
+/** The statements of these commands hold in a whole environment. */
+const FOR_ALL: readonly string[] = ['break-glass', 'lock', 'unlock'];
+
+/**
+ * Replaces an instance by its environment, and makes its namespace the default. The command itself reports an invalid Project.
+ * @throws {UsageError} if the command would affect the other instances too
+ */
 export function withInstance(command: Command, args: Args): Args {
   const [name = '', more] = args.list('env');
   const file = args.text('project') ?? PROJECT_FILE;
@@ -25,6 +32,11 @@ export function withInstance(command: Command, args: Args): Args {
     return found && findEnvironment(found.project, name);
   });
   if (environment?.instance === undefined) return args;
+  if (FOR_ALL.includes(command.name))
+    throw new UsageError(
+      `${command.name} holds for every instance of ${JSON.stringify(environment.name)}, not only for ${name}`,
+      `to sign it for all of them, write --env '${environment.name}'`,
+    );
   const { name: instance, namespace } = environment.instance;
   const list = (flag: string): readonly string[] => {
     if (flag === 'env') return [environment.name];

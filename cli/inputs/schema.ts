@@ -23,6 +23,7 @@ import type { Args, Flag } from '../args.ts';
 import { UsageError } from '../exit.ts';
 import type { Io } from '../io.ts';
 import { reduceToNames } from './deletes.ts';
+import { refuseOtherInstances } from './instance.ts';
 
 export const SCHEMA_FLAGS = {
   schema: {
@@ -74,11 +75,12 @@ export async function prepareObjects(args: Args, io: Io, inputs: SchemaInputs): 
   if (isSigned) refuseUnrecordable(documents, scopesOf(inputs.documents, scopes));
   if (customKinds !== undefined) noteUncheckedCel(documents, customKinds, io);
   const { deleted } = inputs;
+  const deletes =
+    deleted && reduceToNames(placed(deleted, placing), scopesOf([...inputs.documents, ...deleted], scopes));
+  refuseOtherInstances(args, environment, [...documents, ...(deletes ?? [])]);
   return {
     documents,
-    ...(deleted && {
-      deletes: reduceToNames(placed(deleted, placing), scopesOf([...inputs.documents, ...deleted], scopes)),
-    }),
+    ...(deletes && { deletes }),
     placed: (others) => placed(others, placing),
     rules: schemaRules(args, io, environment, customKinds),
   };

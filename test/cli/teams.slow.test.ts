@@ -33,7 +33,7 @@ function organisation(): Shop {
     `${rest}include: [{files: teams/*.yaml, teams: [pay, shop]}]
 environments:
   - {name: $team/production, tier: production, namespaces: [$team]}
-  - {name: review/*, tier: development}
+  - {name: review/*, tier: development, namespaces: [review-*]}
 minimums:
   - {match: {tier: production}, approvals: [{role: security, count: 1, from: [security]}]}
 `,
@@ -87,6 +87,25 @@ describe('a Project with teams', () => {
     expect(parseJson(out)).toMatchObject({ verdict: 'allow' });
     expect(predicateOf(shop)).toMatchObject({ scope: { environment: 'review/*', application: '42/web' } });
     expect(JSON.stringify(predicateOf(shop))).toContain('ConfigMap/review-42/web');
+  });
+
+  it('keeps an instance of review/* away from the others', async () => {
+    const shop = organisation();
+    const object = (kind: string, metadata: string): string =>
+      shop.put(`${kind}.yaml`, `{apiVersion: v1, kind: ${kind}, metadata: {${metadata}}}`);
+    const plain = object('ConfigMap', 'name: web');
+    const foreign = object('Secret', 'name: web, namespace: review-43');
+    const commands = [
+      ['check', foreign],
+      ['check', plain, '--namespace', 'review-43'],
+      ['check', plain, '--delete', foreign],
+      ['check', object('Namespace', 'name: review-43')],
+      ['break-glass'],
+    ];
+    const results = [];
+    for (const words of commands) results.push(await shop.run([...words, '--env', 'review/42']));
+    const refused = { exit: 2, err: expect.stringMatching(/(another|every) instance of "review\/\*"/) };
+    expect(results).toMatchObject(commands.map(() => refused));
   });
 
   it('lets protect add an environment, and leaves those of its teams alone', async () => {

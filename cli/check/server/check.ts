@@ -35,6 +35,7 @@ import { isExcludedBy } from '../../flags/search.ts';
 import { readToken } from '../../flags/token.ts';
 import { noteDeletes, reduceToNames } from '../../inputs/deletes.ts';
 import { type Fetching, openFetching } from '../../inputs/fetching.ts';
+import { refuseOtherInstances } from '../../inputs/instance.ts';
 import { readInputs, refuseUnstable, skippedOf } from '../../inputs/render.ts';
 import { rendererFor } from '../../inputs/renderer.ts';
 import { namespaceFor } from '../../inputs/schema.ts';
@@ -209,6 +210,7 @@ export async function readSet(
   const { deleted } = inputs;
   const scopes = scopesOf([...read, ...(deleted ?? [])], { stated: project?.customKinds });
   const deletes = deleted && reduceToNames(inNamespace(deleted, namespace, scopes), scopes);
+  refuseOtherInstances(args, own, [...documents, ...(deletes ?? [])]);
   noteDeletes(deletes, io);
   const set = listSet(documents, false, { deletes }); // false: `documents` are applied, not deleted
   refuseDuplicates(set, documents);
