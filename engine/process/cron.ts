@@ -23,7 +23,8 @@ export function scheduleOf(expression: string): Schedule {
 
 function parsed(expression: string): Schedule {
   const { Cron }: typeof import('croner') = load('croner');
-  const cron = new Cron(expression, { utcOffset: 0, mode: '5-part' });
+  // GitLab and Argo CD accept a step after a single number, as in `0/15`.
+  const cron = new Cron(expression, { utcOffset: 0, mode: '5-part', sloppyRanges: true });
   const after = (reading: number): number | undefined => cron.nextRun(new Date(reading))?.getTime();
   return { after, before: (reading) => lastBefore(reading, after) };
 }

@@ -24,7 +24,8 @@ export function freezeFinding(
   return denial(FREEZE_RULE, rules, {
     missing: `the environment is frozen for ${names.join(' and ')}`,
     notBefore,
-    otherwise: 'the change can pass once the freeze is removed from the Project',
+    // A long chain of short freezes has an end, but `unfrozenAt` does not follow it that far.
+    otherwise: `the change can pass once ${freezes.every(({ end }) => end !== undefined) ? 'no freeze is in force' : 'the freeze is removed from the Project'}`,
     advice: 'wait for the end of the freeze, as countersign deploy does',
   });
 }

@@ -12,7 +12,9 @@ function formatOf(timeZone: string): Intl.DateTimeFormat {
   return format;
 }
 
+/** Abbreviations do not count: the runtime reads BST as Bangladesh, and EST as a zone without summer time. */
 export function isTimeZone(name: string): boolean {
+  if (/^(?!UTC|GMT)[a-z]{3}$/i.test(name)) return false;
   try {
     return name === 'UTC' || Boolean(formatOf(name));
   } catch {

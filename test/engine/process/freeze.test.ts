@@ -13,6 +13,12 @@ const at = (minute: string, ms = 0): Date => new Date(Date.parse(iso(minute)) + 
 // Berlin skips 02:00 to 03:00 on 28 March 2027, and repeats that hour on 31 October 2027. Both changes are at 01:00 UTC.
 const TABLE: readonly (readonly [string, Omit<FreezeRule, 'reason'>, start: string, end: string])[] = [
   ['a weekend in winter', WEEKEND, '2027-01-08T15:00', '2027-01-11T07:00'],
+  [
+    'a step after a number',
+    { start: '0 6/12 * * *', duration: '1h' },
+    '2027-01-08T18:00',
+    '2027-01-08T19:00',
+  ],
   ['a weekend in summer', WEEKEND, '2027-07-02T14:00', '2027-07-05T06:00'],
   ['the weekend on which an hour is skipped', WEEKEND, '2027-03-26T15:00', '2027-03-29T06:00'],
   ['the weekend on which an hour is repeated', WEEKEND, '2027-10-29T14:00', '2027-11-01T07:00'],
@@ -204,6 +210,7 @@ describe('a freeze', () => {
     [{ ...WEEKEND, end: '2027-12-20T00:00' }, 'end', 'end must be a cron expression, as start is'],
     [{ start: '2027-12-20T00:00', end: '2027-01-03T00:00' }, 'end', 'end must be after start'],
     [{ ...WEEKEND, timeZone: 'Berlin' }, 'timeZone', '"Berlin" is not a time zone such as Europe/Berlin'],
+    [{ ...WEEKEND, timeZone: 'BST' }, 'timeZone', '"BST" is not a time zone such as Europe/Berlin'],
   ])('is refused with %j', (times, key, message) => {
     expect(freezeFaults({ ...times, reason: 'test' })).toEqual([{ key, message }]);
   });
