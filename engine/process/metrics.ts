@@ -91,10 +91,11 @@ export function queryFault({ query }: MetricRule): string | undefined {
   );
   const [name] = bare.match(NAME) ?? [];
   if (name !== undefined) return `${name} must be inside quotes, as in {job="$workload"}`;
+  // The placeholders of Flagger and Argo Rollouts would stay text, and the query would match no series.
   const [unknown] =
     query
       .replace(NAME, '')
       .replace(SOAK, '')
-      .match(/\$\{?[a-z_]\w*\}?/i) ?? [];
+      .match(/\$\{?[a-z_]\w*\}?|\{\{[^{}]*\}\}/i) ?? [];
   return unknown && `${unknown} is unknown; a query may use $namespace, $workload and $soak`;
 }

@@ -201,6 +201,7 @@ describe('a metric', () => {
     [ERRORS.query, undefined],
     ['label_replace(up, "a", "$1", "b", "(.*)$")', undefined],
     ['$workload_total', '$workload_total is unknown; a query may use $namespace, $workload and $soak'],
+    ['up{job="{{ target }}"}', '{{ target }} is unknown; a query may use $namespace, $workload and $soak'],
     ['up{job=$workload}', '$workload must be inside quotes, as in {job="$workload"}'],
     ['up{job=`$workload`}', '$workload must be inside quotes, as in {job="$workload"}'],
   ])('with the query %s has the fault %s', (query, fault) =>
