@@ -3,8 +3,6 @@
 import { EngineError, type Location } from '../error.ts';
 import { type Document, locate, readDocuments, type Source } from '../manifest/index.ts';
 import type { YamlReader } from '../toolchain/yaml.ts';
-import { validate } from './project.validate.js';
-import { faultsBy, type SchemaFault } from './schema.ts';
 
 export interface ProjectFile {
   readonly source: Source;
@@ -34,6 +32,9 @@ export function readProjectFile(source: Source, reader: YamlReader): ProjectFile
     throw new EngineError(cause.code === 'INPUT_SHAPE' ? 'PROJECT_SCHEMA' : 'PROJECT_SYNTAX', message, {
       cause,
       problems,
+      ...(cause.code === 'INPUT_EMPTY' && {
+        hint: 'the file is empty; that of a team needs at least the line "environments: []"',
+      }),
       ...(location === undefined ? {} : { location }),
     });
   }
@@ -45,21 +46,6 @@ export function readProjectFile(source: Source, reader: YamlReader): ProjectFile
     );
   }
   return { source, document };
-}
-
-/** The faults that the schema of the Project finds in a value. */
-export const schemaFaults = (value: unknown): readonly SchemaFault[] =>
-  faultsBy(validate)(value)
-    // A failed `if` only repeats the fault of its branch.
-    .filter(({ message }) => !/^must match "(?:then|else)"/.test(message))
-    .map(({ pointer, message }) => ({ pointer, message: withExample(message) }));
-
-/** Says in words what the pattern of a duration wants. Only those patterns start with a number. */
-function withExample(message: string): string {
-  const pattern = /^must match pattern "(\^(?:\((?:0\|)?)?\[1-9\].*)"$/.exec(message)?.[1];
-  if (pattern === undefined) return message;
-  const examples = [...new Set(pattern.match(/[smhd]/g))].map((unit) => `5${unit}`);
-  return `must be a duration such as ${examples.join(' or ')}, and match pattern "${pattern}"`;
 }
 
 const locationOf = ({ file, pointer }: Origin): Location => locate(file.source, file.document, pointer);

@@ -2,8 +2,9 @@
 // Finds the mistakes in `promotion`, `freezes` and `notify` that the schema cannot.
 import { freezeFaults } from '../process/freeze.ts';
 import { queryFault } from '../process/metrics.ts';
-import { isProtected } from './delivery.ts';
-import type { MetricRule, NotifyRule } from './process.ts';
+import { soakOf } from '../process/soak.ts';
+import { durationMs, isProtected } from './delivery.ts';
+import type { MetricRule, NotifyRule, PromotionRule } from './process.ts';
 import type { SchemaFault } from './schema.ts';
 import type { Environment } from './sections.ts';
 
@@ -49,7 +50,7 @@ function promotionFaults(
       `/promotion/from/${from.indexOf(cycle?.[1] ?? '')}`,
       cycle && `the promotions form a cycle: ${cycle.join(' from ')}`,
     ),
-    ...metrics.flatMap((metric, at) => metricFaults(metric, from, `/promotion/metrics/${at}`)),
+    ...metrics.flatMap((metric, at) => metricFaults(metric, promotion, `/promotion/metrics/${at}`)),
   ];
 }
 
@@ -59,9 +60,10 @@ function earlierFault(name: string, earlier: Environment | undefined): string | 
   return `environment ${JSON.stringify(name)} must have "require: [policy, record]", because only then its server signs what ran there`;
 }
 
-function metricFaults(metric: MetricRule, from: readonly string[], pointer: string): readonly SchemaFault[] {
+function metricFaults(metric: MetricRule, promotion: PromotionRule, pointer: string): readonly SchemaFault[] {
   const { below = Infinity, above = -Infinity } = metric;
-  const other = metric.from?.find((name) => !from.includes(name));
+  const other = metric.from?.find((name) => !promotion.from.includes(name));
+  const hasEmptyRange = durationMs(soakOf(promotion)) === 0 && /\[\s*\$\{?soak\b/.test(metric.query);
   return [
     ...faultAt(
       pointer,
@@ -69,6 +71,11 @@ function metricFaults(metric: MetricRule, from: readonly string[], pointer: stri
     ),
     ...faultAt(`${pointer}/below`, below <= above && `no value is below ${below} and above ${above}`),
     ...faultAt(`${pointer}/query`, queryFault(metric)),
+    ...faultAt(`${pointer}/query`, hasEmptyRange && '[$soak] requires a "soak" longer than 0s'),
+    ...faultAt(
+      `${pointer}/prometheus`,
+      /\/api\/v1(?:\/query)?\/?$/.test(metric.prometheus) && 'the address must end before /api/v1',
+    ),
     ...faultAt(`${pointer}/from`, other && `${JSON.stringify(other)} is missing in "from" of the promotion`),
   ];
 }

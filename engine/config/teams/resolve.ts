@@ -57,7 +57,7 @@ export function resolveProject(
   const places = placesOf(file, plain.environments ?? [], teams, report);
   const given = places.map(({ values }) => values);
   const floors = minimumsOf(file, minimums, given, report);
-  const ofTeams = readTeams(includes, { reader, filesOf, places, report });
+  const ofTeams = readTeams(includes, { main: file, reader, filesOf, places, report });
   refuseFaults(
     faults,
     `${name} is not a Project`,

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads the files of `include`. A team may write only the keys of an allow-list, and only for the environments that the main file gives it.
 import { basename, extname } from 'node:path';
+import { orUndefined } from '../../../base/error.ts';
 import { matchesGlob } from '../../../base/glob.ts';
 import { at, isRecord } from '../../../base/json/fields.ts';
 import { escapeStep } from '../../../base/json/pointer.ts';
 import { firstFew } from '../../../base/text.ts';
+import { EngineError } from '../../error.ts';
 import type { Source } from '../../manifest/index.ts';
 import type { YamlReader } from '../../toolchain/yaml.ts';
 import { teamOf } from '../environments.ts';
-import { type FileFault, lineOf, type ProjectFile, readProjectFile, schemaFaults } from '../file.ts';
+import { type FileFault, lineOf, type ProjectFile, readProjectFile, refuseFaults } from '../file.ts';
 import type { SchemaFault } from '../schema.ts';
+import { schemaFaults } from '../schema_faults.ts';
 import type { Environment } from '../sections.ts';
 import { isForEveryChart } from '../values.ts';
 import type { Layer } from './layer.ts';
@@ -38,6 +41,7 @@ const HEAD = { apiVersion: 'countersign.dev/v1alpha1', kind: 'Project' };
 type TeamEntry = Partial<Environment> & Pick<Environment, 'name'>;
 
 interface Reading {
+  readonly main: ProjectFile;
   readonly reader: YamlReader;
   readonly filesOf: (pattern: string) => readonly Source[];
   readonly places: readonly Place[];
@@ -47,15 +51,24 @@ interface Reading {
 /** The layers of all teams by the name of their environment, and the names of their files. */
 export function readTeams(
   includes: readonly Include[],
-  { reader, filesOf, places, report }: Reading,
+  reading: Reading,
 ): { readonly layers: ReadonlyMap<string, Layer>; readonly files: readonly string[] } {
-  const found = includes.flatMap((include) => filesOf(include.files).map((source) => ({ include, source })));
+  const { reader, places, report } = reading;
+  const found = includes.flatMap((include, index) =>
+    matchesOf(include, index, reading).map((source) => ({ include, source })),
+  );
   const given = Map.groupBy(places, ({ values }) => teamOf(values) ?? '');
   const longer = longerNames([...given.keys()]);
   const layers = new Map<string, Layer>();
   const files = Map.groupBy(found, ({ source }) => source.name);
+  const withFile = new Set([...files.keys()].map(teamOfFile));
+  reportMisnamed(
+    includes,
+    new Set([...given.keys()].filter((team) => team !== '' && !withFile.has(team))),
+    reading,
+  );
   for (const [name, matches] of files) {
-    const team = basename(name, extname(name));
+    const team = teamOfFile(name);
     const grants = matches.map(({ include }) => include).filter(({ teams }) => teams?.includes(team) ?? true);
     const own = (given.get(team) ?? []).map(({ values }) => values.name);
     for (const { source } of matches.slice(0, 1))
@@ -73,6 +86,40 @@ export function readTeams(
       }
   }
   return { layers, files: [...files.keys()] };
+}
+
+const teamOfFile = (name: string): string => basename(name, extname(name));
+
+/** The files of an entry of `include`. If they cannot be read, the error gets the line of the entry. */
+function matchesOf({ files }: Include, index: number, { main, filesOf }: Reading): readonly Source[] {
+  try {
+    return filesOf(files);
+  } catch (error) {
+    if (error instanceof EngineError)
+      refuseFaults(
+        [{ file: main, pointer: `/include/${index}`, message: error.message }],
+        error.message,
+        error.hint,
+      );
+    throw error;
+  }
+}
+
+/** A team needs no file. But `pay.yml` beside the pattern `*.yaml` is a mistake, which would drop the team's requirements in silence. */
+function reportMisnamed(
+  includes: readonly Include[],
+  lacking: ReadonlySet<string>,
+  { main, filesOf, report }: Reading,
+): void {
+  if (lacking.size === 0) return;
+  for (const [index, { files }] of includes.entries())
+    for (const { name } of orUndefined(() => filesOf(files.replace(/\.ya?ml$/, '.y*ml'))) ?? [])
+      if (lacking.has(teamOfFile(name)))
+        report({
+          file: main,
+          pointer: `/include/${index}`,
+          message: `${JSON.stringify(files)} does not match ${JSON.stringify(name)}: rename that file`,
+        });
 }
 
 /** For each team, the teams whose names begin with its name. */

@@ -43,6 +43,12 @@ environments:
     ]);
   });
 
+  it('refuses the file of a team that its pattern misses only by the ending', () => {
+    expect(faultsOf(mainOf().replace('*.yaml', '*.yml'), payOf(''))).toEqual([
+      'main.yaml:3 "teams/*.yml" does not match "teams/pay.yaml": rename that file',
+    ]);
+  });
+
   it('keeps the environments of other clusters for a server', () => {
     const { environments, elsewhere = [] } = projectIn('eu', read(mainOf()));
     expect([environments, elsewhere].map((all) => all.map(({ name }) => name))).toEqual([
@@ -363,6 +369,29 @@ describe('the process of an environment', () => {
     ],
     [measured(metric('below: 1', '$workload')), '$workload must be inside quotes, as in {job="$workload"}'],
     [measured(metric('below: 1, from: [live]')), '"live" is missing in "from" of the promotion'],
+    [measured(metric('below: 1', '"rate(up[$soak])"')), '[$soak] requires a "soak" longer than 0s'],
+    [
+      measured(metric('below: 1').replace('.example', '.example/api/v1/query')),
+      'the address must end before /api/v1',
+    ],
+    [
+      measured(metric('below: 1').replace('//', '//ann:hidden@')),
+      'must be an address such as https://prometheus.shop.example, without a password or a query; put a credential into a variable COUNTERSIGN_PROMETHEUS_…',
+    ],
+    ['promotion: {from: [staging], soak: 1h30m0s}', 'must be one number with one unit: write 90m'],
+    ['promotion: {from: [staging], soak: 120}', 'must be a duration such as 90m or 2h'],
+    [
+      'freezes: [{reason: a, start: 2027-12-20, duration: 1w 2d}]',
+      'must be one number with one unit: write 9d',
+    ],
+    [
+      'notify: [{to: slack, url: "https://chat.example/hidden", when: [drift]}]',
+      'must be the name of a variable of the server, such as COUNTERSIGN_NOTIFY_OPS; put the value into that variable',
+    ],
+    [
+      'notify: [{to: webhook, url: COUNTERSIGN_NOTIFY_A, secret:whsec_hidden, when: [drift]}]',
+      'unknown key "secret:…"; a space must follow the colon after a key',
+    ],
     ['freezes: [{reason: a, start: "0 16 * * 5"}]', 'a cron expression requires end or duration'],
     [
       'notify: [{to: webhook, url: COUNTERSIGN_NOTIFY_A, when: [drift]}]',
