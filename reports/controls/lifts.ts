@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts the lifts of promotions and freezes for the compliance report.
 import { liftIn } from '../../engine/process/recorded.ts';
-import { liftedAs } from '../../engine/process/rules.ts';
+import { FREEZE_RULE, liftedAs } from '../../engine/process/rules.ts';
+import type { Lift } from '../../engine/process/state.ts';
 import type { DecisionPredicate, RecordedFinding } from '../../engine/record/predicate.ts';
 import type { CountedLift } from '../html/controls/assessment.ts';
 import { MOST_CASES } from './cases.ts';
@@ -9,9 +10,12 @@ import { MOST_CASES } from './cases.ts';
 /** Adds the lifts of a decision to the counts, which have one entry for each subject and role. A denied change has used no lift. */
 export function withLifts(
   counts: readonly CountedLift[],
-  { id, verdict, process }: DecisionPredicate,
+  { id, verdict, process, findings }: DecisionPredicate,
 ): readonly CountedLift[] {
-  const lifted = process?.lifted;
+  // The record of an admission has no `process`. Only its finding shows that a break-glass has let the request through a freeze.
+  const isThawed = findings.some(({ rule, waiver }) => rule === FREEZE_RULE && waiver !== undefined);
+  const lifted: readonly Lift[] | undefined =
+    process?.lifted ?? (isThawed ? [{ what: 'freezes' }] : undefined);
   if (verdict !== 'allow' || lifted === undefined) return counts;
   const all = new Map(counts.map((one) => [`${one.what} ${one.role ?? ''}`, one]));
   for (const { what, role } of lifted) {

@@ -9,6 +9,7 @@ import { objectsDigest } from '../../../engine/approvals/outline.ts';
 import { assignRoles } from '../../../engine/approvals/roles.ts';
 import type { ApprovalRule } from '../../../engine/config/people.ts';
 import type { Environment } from '../../../engine/config/project.ts';
+import { freezeDenial } from '../../../engine/delivery/freeze.ts';
 import { type Change, type EnvironmentRules, openEvaluator } from '../../../engine/evaluate/index.ts';
 import { unionOf } from '../../../engine/evaluate/rules.ts';
 import { withSetVersion } from '../../../engine/evaluate/set_version.ts';
@@ -432,6 +433,13 @@ describe('the findings about the process', () => {
     expect(relationsOf(record).filter(([name]) => name === 'lift')).toEqual([
       ['lift', `freezes, by break-glass sha256:${GLASS}`],
       ['lift', `promotion, by break-glass sha256:${GLASS}`],
+    ]);
+    const denial = freezeDenial({ name: 'production', tier: 'production', freezes: [SALE] }, FACTS.time);
+    const change = { phase: 'admission', delivery: { findings: denial ? [denial] : [] } } as const;
+    const admitted = check({ freezes: [SALE], standing: { breakGlass: [glass] }, change }).record;
+    expect([record, admitted].reduce(withLifts, []).map(liftText)).toEqual([
+      `2 lifts of a freeze by break-glass: ${FACTS.id}, ${FACTS.id}`,
+      `1 lift of a promotion by break-glass: ${FACTS.id}`,
     ]);
   });
 });
