@@ -25,7 +25,6 @@ type Pass =
   | 'replaceable'
   | 'connect'
   | 'unprotected'
-  | 'unfrozen'
   | `on-call.${OnCallAct}`;
 
 export const passed = (why: Pass, message: string, path?: string): DeliveryFinding => ({

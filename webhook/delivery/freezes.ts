@@ -55,7 +55,7 @@ export async function checkFreezes(
   // The API server sends deletions and Secrets only because of the freezes. Adding a freeze must not expose them to the rules.
   const skipsRules = request.operation === 'DELETE' || request.id.startsWith('/Secret/');
   if (!isStopped && !skipsRules) return undefined;
-  const finding = isStopped ? denial : passed('unfrozen', 'no freeze stops this request');
+  const finding = isStopped ? denial : passed('unprotected', 'no freeze stops this request');
   return { delivery: { findings: [finding], ...(skipsRules && { skipsRules }) } };
 }
 
