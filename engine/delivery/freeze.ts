@@ -13,7 +13,9 @@ import type { WriteRequest } from './actor/request.ts';
 import { catalogueOf } from './catalogue.ts';
 import { checkDelivery, deliveryContextOf } from './check.ts';
 import { type DeliveryFinding, isDenial } from './findings.ts';
+import { gateOf } from './gitops/index.ts';
 import { actOf, isStopping } from './on_call/acts.ts';
+import { isNeverProtected, pluralOf } from './reach.ts';
 import type { ServerAccount } from './reader.ts';
 import { emptyTimeline } from './timeline/timeline.ts';
 
@@ -34,6 +36,11 @@ export async function goesOnInFreeze(request: WriteRequest, frozen: FrozenContex
   // Kubernetes only acts on stored objects, which the freeze holds still. Its pods are not compared with their templates, because an
   // environment without records declares no `mutations`: a pod with an injected sidecar must come back too.
   if ((componentOf(request.user.username) ?? nodeOf(request.user)) !== undefined) return true;
+  // Leases and events need no record, but a webhook configuration that somebody else manages may send them.
+  const resource = { group: request.group, resource: pluralOf(request.kind) };
+  if (request.namespace !== undefined && isNeverProtected(resource)) return true;
+  // Such a request tells Argo to go on with stored objects, or to make writes that the freeze stops one by one.
+  if (gateOf(request, project)?.isComplete === true) return true;
   const situation = { environment, now, account, catalogue: NO_SETS, timeline: emptyTimeline() };
   const context = deliveryContextOf(request, situation, { project });
   if (!checkDelivery(context).findings.some(isDenial)) return true;

@@ -260,6 +260,24 @@ describe('an environment with freezes and without records', () => {
     const world = await open({ require: ['policy'] });
     const answers = [await world.remove(web()), await world.apply(secret({})), await world.apply(web())];
     expect(answers.map(({ skipsRules }) => skipsRules)).toEqual([true, true, undefined]);
+    expect(answers.slice(0, 2).map(rulesOf)).toEqual([['unprotected'], ['unprotected']]);
+  });
+
+  it('lets leader election and the controller of Argo Rollouts go on in a freeze', async () => {
+    const world = await open({ require: ['policy'] });
+    const metadata = { name: 'web', namespace: 'shop' };
+    const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata };
+    const oldObject = { apiVersion: 'argoproj.io/v1alpha1', kind: 'Rollout', metadata, spec: {} };
+    const annotations = { 'rollout.argoproj.io/revision': '2' };
+    const object = { ...oldObject, metadata: { ...metadata, annotations } };
+    const note = (user: string) => world.send(object, { operation: 'UPDATE', oldObject, object }, { user });
+    enter(world);
+    const answers = [
+      await world.send(lease, { operation: 'CREATE', object: lease }),
+      await note('system:serviceaccount:argo-rollouts:argo-rollouts'),
+      await note('ann'),
+    ];
+    expect(answers.map(rulesOf)).toEqual([[], [], FROZEN]);
   });
 
   it('has only deletions and Secrets parsed outside its freezes', () => {
