@@ -21,9 +21,9 @@ import { withProgress } from '../output/progress.ts';
 
 const ui = () => import('../../ui/index.ts');
 
-/** Makes the summary from the Project and the ledger that the flags name. */
-export const localSummary = (args: Args, io: Io): Promise<OverviewWithOrganisation> =>
-  withSources(args, io, async (sources) => (await ui()).readSummary(sources, args.text('env')));
+/** Makes the summary from the Project and the ledger that the flags name. @param known the Project, if it is loaded already */
+export const localSummary = (args: Args, io: Io, known?: LoadedProject): Promise<OverviewWithOrganisation> =>
+  withSources(args, io, async (sources) => (await ui()).readSummary(sources, args.text('env')), known);
 
 /** The same for a time in the past. */
 export const localHistory = (args: Args, io: Io, at: Date): Promise<History> =>
@@ -37,9 +37,14 @@ export const localDrift = (args: Args, io: Io, environment: string): Promise<Env
 export const expectsLedger = (args: Args, place: LedgerLocation): boolean =>
   args.has('state') || place.url !== undefined || hasLedgerFiles(place);
 
-async function withSources<T>(args: Args, io: Io, read: (sources: LocalSources) => Promise<T>): Promise<T> {
+async function withSources<T>(
+  args: Args,
+  io: Io,
+  read: (sources: LocalSources) => Promise<T>,
+  known?: LoadedProject,
+): Promise<T> {
   const installation = findInstallation();
-  const found = findProject(args.text('project'), openYamlReader(installation.toolchain));
+  const found = known ?? findProject(args.text('project'), openYamlReader(installation.toolchain));
   const [place, environment] = [ledgerFromFlags(args, found), args.text('env')];
   if (environment !== undefined && found !== undefined) environmentNamed(found.project, environment);
   const trust = args.text('trust');

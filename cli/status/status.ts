@@ -62,7 +62,8 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
     );
   const format = flagChoice(args, 'format', ['text', 'json']) ?? 'text';
   const at = parseTime(args.text('at'));
-  const found = args.has('server') ? undefined : askedProject(args, findLedger(args).found);
+  const loaded = args.has('server') ? undefined : findLedger(args).found;
+  const found = askedProject(args, loaded);
   if (found === undefined) refuseServerFlags(args, args.has('server') ? ['id-token'] : []);
   else if (args.has('trust'))
     throw new UsageError(
@@ -72,7 +73,7 @@ async function run(args: Args, io: Io): Promise<ExitCode> {
   else if (args.has('env')) environmentOf(args, found.project);
   const source = found === undefined && !args.has('server') ? undefined : { found, args, io };
   if (at !== undefined) return showHistory(at, format, source, args, io);
-  const summary = await (source === undefined ? localSummary(args, io) : serverSummary(source));
+  const summary = await (source === undefined ? localSummary(args, io, loaded) : serverSummary(source));
   io.out(
     format === 'json'
       ? `${jsonText(summary, 2)}\n`

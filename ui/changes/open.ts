@@ -31,6 +31,7 @@ export function openChanges(site: Omit<Site, 'changes'>): Changes {
 
   /** The environments of a scope in which something may wait. Checks of other Projects can name environments that this one lacks. */
   async function environmentsWithPending(scope: Scope): Promise<ReadonlySet<string>> {
+    if (scope !== 'all' && scope.length === 1) return new Set(scope);
     const from = site.host.now().getTime() - WAIT_MS;
     const counted = site.records.count({ scope, phase: 'check', from }, ['environment']);
     const requests = (await site.server?.requests()) ?? [];

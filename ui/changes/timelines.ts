@@ -83,7 +83,7 @@ async function readNewStatements(
   let newest: number | undefined;
   // Entries up to this one are skipped: they were read before, or a snapshot replaces them.
   let lowestEntry = last;
-  for (const kind of TIMELINE_KINDS)
+  for (const kind of TIMELINE_KINDS.filter((_, index) => (newestOf[index] ?? -1) > last))
     for (let before: number | undefined = top + 1; before !== undefined && before > lowestEntry + 1; ) {
       const page = records.list({ scope, kind, to }, { limit: PAGE, before });
       for (const { entry } of page.records) {

@@ -3,6 +3,7 @@
 // changes, and at least every 30 seconds.
 import { sharedRuns } from '../../base/async.ts';
 import { isProtected } from '../../engine/config/delivery.ts';
+import { environmentAnywhere } from '../../engine/config/environments.ts';
 import type { ChangeSummary } from '../../engine/delivery/request/view.ts';
 import type { SignedDrift } from '../../reports/summary/summary.ts';
 import type { Change, RecordFilter, Site } from '../site/index.ts';
@@ -104,8 +105,9 @@ export function openViews(site: Omit<Site, 'changes'>): EnvironmentViews {
     const [keys, now] = [await keysNow(), site.host.now().getTime()];
     await readRequests();
     const requests = requested.get(environment) ?? [];
-    const requiresRecord =
-      keys.project?.environments.some((one) => one.name === environment && isProtected(one)) === true;
+    const declared =
+      keys.project && environmentAnywhere({ environments: keys.project.environments }, environment);
+    const requiresRecord = declared !== undefined && isProtected(declared);
     const slot = slots.get(environment) ?? {
       timelines: followTimelines(site.records, environment),
       settled: openSettled(),

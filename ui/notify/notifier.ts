@@ -3,6 +3,7 @@
 import { repeat, sharedRuns, waitAtMost } from '../../base/async.ts';
 import { failureEvent } from '../../webhook/observability/log.ts';
 import type { ReceiverStatus } from '../../webhook/observability/receivers.ts';
+import { openPauses } from '../changes/pause.ts';
 import type { Site } from '../site/index.ts';
 import { type Follow, openFollowers } from './follow/follow.ts';
 import { beginLease, type Lease } from './lease.ts';
@@ -116,9 +117,12 @@ export function openNotifier(site: Site, { origin, sinceMs, report }: NotifierSe
     await guarded('report', async () => report(receivers.map(statusFor)));
   });
   let hasMore = false;
+  // Pages and the renewal of leases get their turn during a pass over many receivers.
+  const pause = openPauses();
   const follow = sharedRuns(async () => {
     hasMore = false;
     for (const receiver of receivers) {
+      await pause();
       const worker = workers.get(receiver.key);
       if (isClosed || worker === undefined || !worker.lease.isHeld()) continue;
       const pass = async (): Promise<void> => {

@@ -8,16 +8,23 @@ export type SqlCondition = readonly [text: string, ...values: SQLInputValue[]];
 
 /** Joins conditions by AND. Undefined ones are left out. */
 export function whereOf(conditions: readonly (SqlCondition | undefined)[]): SqlCondition {
-  const given = conditions.filter((condition) => condition !== undefined);
-  return [
-    given.map(([text]) => `(${text})`).join(' AND ') || 'true',
-    ...given.flatMap(([, ...values]) => values),
-  ];
+  const all: [text: string, ...values: SQLInputValue[]] = ['true'];
+  for (const condition of conditions) {
+    if (condition === undefined) continue;
+    all[0] += ` AND (${condition[0]})`;
+    all.push(...condition.slice(1));
+  }
+  return all;
 }
 
 /** The unary plus stops SQLite from using an index for this column, because the caller has chosen the index. */
-const scopeCondition = (scope: Scope): SqlCondition | undefined =>
-  scope === 'all' ? undefined : ['+environment IN (SELECT value FROM json_each(?))', JSON.stringify(scope)];
+function scopeCondition(scope: Scope): SqlCondition | undefined {
+  if (scope === 'all') return undefined;
+  // For a list, SQLite builds a table at each call. An overview asks thousands of times for one environment.
+  return scope.length === 1
+    ? ['+environment = ?', ...scope]
+    : ['+environment IN (SELECT value FROM json_each(?))', JSON.stringify(scope)];
+}
 
 /** A record without a repository belongs to the first group of its requester. */
 function groupCondition(group: string, groups: Groups): SqlCondition {

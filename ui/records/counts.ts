@@ -124,7 +124,8 @@ export function countDecisions(
   const sums = new Map<string, DecisionCount>();
   for (const [span, first, last] of spansOf(filter, by.includes('day'))) {
     const [where, ...values] = whereOf([
-      ['layer = ? AND day BETWEEN ? AND ?', layer | span, first, last],
+      ['layer = ?', layer | span],
+      periodCondition(filter, span, first, last),
       ...conditionsOf(filter, groups),
     ]);
     const grouping = columns.length === 0 ? 'HAVING count(*) > 0' : `GROUP BY ${columns}`;
@@ -146,6 +147,18 @@ export function countDecisions(
   }
   return [...sums.values()];
 }
+
+const FEW_ENVIRONMENTS = 20;
+
+/** The rows of a few environments are looked up day by day. A range of days would also read those of all other teams. */
+const periodCondition = ({ scope }: CountFilter, span: number, first: number, last: number): SqlCondition =>
+  scope === 'all' || scope.length > FEW_ENVIRONMENTS
+    ? ['day BETWEEN ? AND ?', first, last]
+    : [
+        `day IN (SELECT ${span === WEEKS ? GROUPED.week : GROUPED.day} FROM day WHERE day BETWEEN ? AND ?)
+          AND environment IN (SELECT value FROM json_each(?))`,
+        ...[first, last, JSON.stringify(scope)],
+      ];
 
 /** Splits a period into whole weeks and the days at both ends. `span` is the layer's bit: `WEEKS`, or 0 for days. */
 function spansOf(

@@ -139,7 +139,8 @@ function choicesOf(filter: RecordFilter, groups: Groups): readonly (readonly Acc
     ),
     isLatestCheck && (verdict === undefined ? OUTCOMES : [verdict]).map(byLatest),
     isRare || filter.scope === 'all' ? undefined : byOutcome,
-    when(phase, (one) =>
+    // Within environments, the paths of a verdict have the phase too.
+    when(byOutcome !== undefined && filter.scope !== 'all' ? undefined : phase, (one) =>
       inScope(filter, byColumn('phase', one), (environment) => [
         along('phase_in', { phase: one, environment }),
       ]),

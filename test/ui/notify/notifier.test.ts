@@ -228,6 +228,11 @@ describe('drift and attention', () => {
     ]);
     expect(await later(3 * HOUR_MS)).toEqual([]);
   });
+
+  it('leave out the note of a blocked change, which can quote a refusal', async () => {
+    const { later } = await serverWith(hook('OPS', 'attention'));
+    expect(await later(0, check('2', 0, DENIED))).toEqual(['web 2 is blocked in production.']);
+  });
 });
 
 describe('a failing receiver', () => {

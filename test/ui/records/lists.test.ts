@@ -153,6 +153,7 @@ describe('counts', () => {
   it.each<[CountFilter, CountKey]>([
     [{ scope: 'all' }, 'environment'],
     [{ scope: ['dev'], from: midnight - 23 * DAY, to: midnight - 1 }, 'project'],
+    [{ scope: ['dev', 'production'] }, 'environment'],
     [{ scope: 'all', from: midnight - 2 * DAY }, 'group'],
     [{ scope: 'all', group: 'shop', phase: 'check' }, 'team'],
   ])('agree with the lists for %j by %s', (filter, key) => {

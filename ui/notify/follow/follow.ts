@@ -43,7 +43,7 @@ export function openFollowers(site: Site): Followers {
   const [keysNow, check, overviews] = [followKeys(site), openChecks(site), openOverviews(site)];
   let version = 0;
   const close = site.updates.listen((subject) => {
-    if (subject !== 'records') version += 1;
+    if (subject === 'statements' || subject === 'project') version += 1;
   });
 
   function of(held: HeldProgress, sinceMs: number): Follow {
@@ -65,12 +65,12 @@ export function openFollowers(site: Site): Followers {
       for (const name of environments) if (!learnt.has(name)) await learnEnvironment(pass, name, first);
       const { entry, count } = await readRecords(pass, first, done);
       const isDue = Math.abs(nowMs - last.comparedMs) >= COMPARE_MS;
-      const isNews = count > 0 || seenVersion !== last.version;
+      const isNews = isDue || count > 0;
       let { standing } = from;
-      if (entry === done && (isDue || isNews)) {
+      if (entry === done && (isNews || seenVersion !== last.version))
         await compareChanges(pass, { ...from, entry }, isDue);
-        standing = await compareStanding(pass, overviews, standing);
-      }
+      // An overview is costly, so a statement of one team does not start one for every receiver.
+      if (entry === done && isNews) standing = await compareStanding(pass, overviews, standing);
       const position: Position = { ...from, ...pass.result(), environments, standing };
       const isChanged = pass.messages.length > 0 || JSON.stringify(position) !== JSON.stringify(stored);
       if (isChanged || isRestored || (entry !== from.entry && nowMs - last.storedMs >= MINUTE_MS)) {

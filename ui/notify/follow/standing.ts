@@ -37,7 +37,7 @@ export async function compareStanding(
 async function attentionFor({ receiver, now }: Pass, overviews: Overviews): Promise<readonly Standing[]> {
   const scope = environmentsWanting(receiver, 'attention');
   if (scope.length === 0) return [];
-  const { attention } = await overviews.overview({ scope, isAdministrator: false, now });
+  const { attention } = await overviews.overview({ scope, isAdministrator: false, isForMessage: true, now });
   return attention.map((one) => ({
     digest: identityOf(one),
     event: 'attention',

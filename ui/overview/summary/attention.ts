@@ -53,7 +53,7 @@ export function attentionOf(
     ...signed,
     ...environments
       .toReversed()
-      .flatMap((one) => [...ofStalled(one, 'blocked'), ...ofStalled(one, 'unapplied')]),
+      .flatMap((one) => [...ofStalled(one, 'blocked', options), ...ofStalled(one, 'unapplied', options)]),
   ];
   // A health check is "unknown" also if no admission came lately. That ranks last, unless no check is good or data could not be read.
   const isQuiet = (one: Attention): boolean =>
@@ -153,7 +153,11 @@ function ofDrift(environment: EnvironmentState, name = environment.name): readon
 }
 
 /** An item for the blocked or unapplied changes. It ranks as "waiting", so that development cannot outrank an approval in production. */
-function ofStalled({ name, changes }: EnvironmentState, list: 'blocked' | 'unapplied'): readonly Attention[] {
+function ofStalled(
+  { name, changes }: EnvironmentState,
+  list: 'blocked' | 'unapplied',
+  { isForMessage }: OverviewOptions,
+): readonly Attention[] {
   const all = changes?.[list] ?? [];
   const applied = all.some(({ stage }) => stage === 'applying') ? 'fully applied' : 'applied';
   // A webhook may write to another ledger, so a missing admission proves little.
@@ -167,7 +171,7 @@ function ofStalled({ name, changes }: EnvironmentState, list: 'blocked' | 'unapp
     return [
       {
         state: 'waiting',
-        text: `${first.name} is ${words}. ${first.note}`,
+        text: `${first.name} is ${words}.${isForMessage ? '' : ` ${first.note}`}`,
         href: ADDRESSES.change(name, first.set),
       },
     ];

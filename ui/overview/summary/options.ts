@@ -17,6 +17,8 @@ export interface OverviewOptions {
   readonly now: Date;
   /** Set for a page. If reading the changes of a large ledger is slow, the page shows the previous result or a notice, and reloads. */
   readonly isHurried?: boolean;
+  /** Set for a notification. It needs no ways, and leaves out the notes of changes, which can quote a refusal. */
+  readonly isForMessage?: boolean;
 }
 
 /** Whole days in UTC, both included. */

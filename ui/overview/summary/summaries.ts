@@ -81,7 +81,7 @@ export function openOverviews(site: Site): Overviews {
       overviewHealthOf(site, options, lost),
     ]);
     const ways =
-      project !== undefined && hasWays(project)
+      project !== undefined && options.isForMessage !== true && hasWays(project)
         ? await waysOf(site, project, environments, options).catch(noting('The soaks cannot be read'))
         : undefined;
     if (oldest < Infinity)
