@@ -25,7 +25,7 @@ function keyAt(lines: readonly string[], index: number): SshKey {
 }
 
 /** The people and groups that an environment gives a role. */
-const namedIn = ({
+export const namedIn = ({
   approvals = [],
   breakGlass,
   reinstate,

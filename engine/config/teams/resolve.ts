@@ -14,6 +14,7 @@ import { mergeLayers } from './merge.ts';
 import { type Minimum, minimumsOf } from './minimums.ts';
 import { type Place, placesOf } from './places.ts';
 import { type Include, readTeams } from './team_file.ts';
+import { waiverFaults } from './waivers.ts';
 
 /** What a Project with `include` or `minimums` needs from outside its file. */
 export interface Surroundings {
@@ -58,6 +59,13 @@ export function resolveProject(
   const given = places.map(({ values }) => values);
   const floors = minimumsOf(file, minimums, given, report);
   const ofTeams = readTeams(includes, { main: file, reader, filesOf, places, report });
+  const mainLayers = (place: Place): readonly Layer[] => [...(floors.get(place.values) ?? []), place];
+  const ofMain = places.flatMap(mainLayers).map(({ values }) => values);
+  const gainsOf = waiverFaults(plain, ofMain);
+  for (const place of places) {
+    const team = ofTeams.layers.get(place.values.name);
+    if (team !== undefined) faults.push(...gainsOf(team, mainLayers(place)));
+  }
   refuseFaults(
     faults,
     `${name} is not a Project`,
@@ -66,13 +74,8 @@ export function resolveProject(
 
   const context = { ...contextOf(plain, given, rulesOf), report };
   const merged = (place: Place, note: Merge['note']): Environment => {
-    const own: readonly Layer[] = [place, ofTeams.layers.get(place.values.name) ?? []].flat();
-    return mergeLayers({
-      ...context,
-      layers: [...(floors.get(place.values) ?? []), ...own],
-      main: place.values,
-      note,
-    });
+    const layers = mainLayers(place).concat(ofTeams.layers.get(place.values.name) ?? []);
+    return mergeLayers({ ...context, layers, main: place.values, note });
   };
   const environments = places.map((place) => merged(place, () => undefined));
   refuseFaults(
@@ -83,7 +86,7 @@ export function resolveProject(
   return {
     stated: plain.environments === undefined ? plain : { ...plain, environments },
     teamFiles: include.length + minimums.length > 0 ? ofTeams.files : undefined,
-    given: [...given, ...[...floors.values()].flat().map(({ values }) => values)],
+    given: ofMain,
     originOf: originsIn(file, places, merged),
   };
 }

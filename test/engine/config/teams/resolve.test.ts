@@ -162,6 +162,24 @@ describe('a team', () => {
       { uses: ['approval', 'waiver', 'lock'], environments: ['pay/production'] },
     ]);
   });
+
+  it('gives nobody a say about waivers that the main file keeps to other environments', () => {
+    const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIKXnwAJEN0PFg2dYx9HNjd79n88gYdqg76rGg/uZlmBX';
+    const faults = (tier: string, keys: string): readonly string[] => {
+      const main = mainOf(['approvals: [{role: first, count: 1, from: [leads]}]'])
+        .replace('match: {tier: production}', `match: {tier: ${tier}}`)
+        .replace('{name: bob,', `{name: bob, ssh: ["${key}"],`);
+      return faultsOf(`${main}waivers: {from: [leads]}`, payOf(keys));
+    };
+    const roles = [role('count: 1, from: [leads]'), 'deployers: [bob]', 'deployers: [eve]'];
+    const refused = [
+      'teams/pay.yaml:2 a role here would let bob approve waivers in pay/production: give that role in the main file',
+    ];
+    expect(['staging', 'production'].map((tier) => roles.map((keys) => faults(tier, keys)))).toEqual([
+      [refused, refused, []],
+      [[], [], []],
+    ]);
+  });
 });
 
 describe('minimums', () => {
