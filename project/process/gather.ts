@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Gathers the facts about a promotion for a check that is signed: the soaks from signed statements, and then the metrics from Prometheus.
+import { joinProved } from '../../engine/process/evidence.ts';
 import type { SetImage } from '../../engine/process/facts.ts';
 import { metricQueries } from '../../engine/process/metrics.ts';
 import { type PromotionTarget, promotedImages, statementsOf } from '../../engine/process/soak.ts';
@@ -16,7 +17,8 @@ export interface GatheredPromotion {
 }
 
 /**
- * Finds out how far the images of a set have come. A set without an image that has a digest needs no answer from anybody.
+ * Finds out how far the images of a set have come. The earlier environments are asked only about new images, so a change of
+ * configuration alone passes while they are down.
  * Rejects with {AttestError} SERVER_* | LEDGER_* | PROMETHEUS_*
  */
 export async function gatherPromotion(
@@ -24,12 +26,12 @@ export async function gatherPromotion(
   target: PromotionTarget,
   { source, ...prometheus }: PrometheusOptions & { readonly source: EvidenceSource },
 ): Promise<GatheredPromotion> {
-  const digests = [...new Set(images.flatMap(({ digest }) => digest ?? []))];
+  const digests = digestsOf(images);
   if (digests.length === 0) return { process: {}, evidence: [], refused: [] };
-  const { evidence, files, refused } = await source(
-    { name: target.environment, promotion: target.rule },
-    digests,
-  );
+  const own = await source(target.environment, digests);
+  const wanted = digestsOf(promotedImages(images, own.evidence, target).filter(({ known }) => !known));
+  const earlier = wanted.length === 0 ? [] : target.rule.from.map((name) => source(name, wanted));
+  const { evidence, files, refused } = joinProved([own, ...(await Promise.all(earlier))]);
   const promoted = promotedImages(images, evidence, target);
   return {
     process: { images: promoted, measured: await measure(metricQueries(target.rule, promoted), prometheus) },
@@ -37,3 +39,7 @@ export async function gatherPromotion(
     refused,
   };
 }
+
+const digestsOf = (images: readonly SetImage[]): readonly string[] => [
+  ...new Set(images.flatMap(({ digest }) => digest ?? [])),
+];

@@ -7,7 +7,7 @@ import { hasLedgerFiles, type LedgerLocation } from '../ledger/location.ts';
 import type { LoadedProject } from '../project.ts';
 import { type EvidenceReader, provedAnswer, queryOf } from './exchange.ts';
 import { readWithdrawals } from './revoked.ts';
-import { type EvidenceSource, stagesOf } from './source.ts';
+import type { EvidenceSource } from './source.ts';
 
 export interface LedgerEvidenceOptions {
   readonly found: LoadedProject;
@@ -25,10 +25,8 @@ export function ledgerEvidence({ found, place, now, readerOf }: LedgerEvidenceOp
     const ledger = await openApplied(place);
     return ledger.evidence(query).finally(ledger.close);
   };
-  return async (environment, images) => {
-    const answers = [];
-    for (const name of stagesOf(environment))
-      answers.push(...(await (readerOf?.(name) ?? ledgerReader(found, search, now))([{ name, images }])));
+  return async (name, images) => {
+    const answers = await (readerOf?.(name) ?? ledgerReader(found, search, now))([{ name, images }]);
     return joinProved(answers.map((answer) => provedAnswer(answer, found.project, now())));
   };
 }

@@ -6,13 +6,10 @@ import type { ProvedEvidence } from '../../engine/process/evidence.ts';
 import type { PromotionEvidence } from '../../engine/process/facts.ts';
 
 /**
- * Asks afresh what an environment and those of its `promotion.from` have signed about these images (`sha256:…`), and what they have revoked.
- * Rejects with {AttestError} SERVER_* | LEDGER_* if one of them gives no answer.
+ * Asks afresh what an environment has signed about these images (`sha256:…`), and what it has revoked.
+ * Rejects with {AttestError} SERVER_* | LEDGER_* if it gives no answer.
  */
-export type EvidenceSource = (
-  environment: Pick<Environment, 'name' | 'promotion'>,
-  images: readonly string[],
-) => Promise<ProvedEvidence>;
+export type EvidenceSource = (environment: string, images: readonly string[]) => Promise<ProvedEvidence>;
 
 /** The names of an environment and of those that it promotes from. */
 export const stagesOf = ({ name, promotion }: Pick<Environment, 'name' | 'promotion'>): readonly string[] => [

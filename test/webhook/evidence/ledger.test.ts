@@ -10,6 +10,7 @@ import { promotionNotes } from '../../../cli/install/promotions.ts';
 import { readEvidence } from '../../../engine/process/evidence.ts';
 import { promotedImages } from '../../../engine/process/soak.ts';
 import type { EvidenceReader } from '../../../project/process/exchange.ts';
+import { gatherPromotion } from '../../../project/process/gather.ts';
 import { ledgerEvidence } from '../../../project/process/local.ts';
 import { readWithdrawals } from '../../../project/process/revoked.ts';
 import { openEvidenceView } from '../../../webhook/delivery/evidence/view.ts';
@@ -45,7 +46,7 @@ async function ledgerWith(...statements: readonly (readonly [key: string, statem
   await ledger.close();
   const found = { project, directory: state };
   const ask = (asked = found) =>
-    ledgerEvidence({ found: asked, place: { state }, now: () => NOW })(LIVE, [IMAGE]);
+    ledgerEvidence({ found: asked, place: { state }, now: () => NOW })('staging', [IMAGE]);
   return { files, project, found, ask };
 }
 
@@ -136,6 +137,21 @@ describe('the evidence in a ledger', () => {
     ];
     const withdrawn = readWithdrawals(found, files, NOW);
     expect([await withdrawn(STAGING), await withdrawn(LIVE)]).toEqual([[setOf(1), setOf(2)], []]);
+  });
+});
+
+describe('gatherPromotion', () => {
+  it('needs an answer from the earlier environment only for a new image', async () => {
+    const { found } = await ledgerWith(['live', ran('production', 1, 0, 0)]);
+    const down: EvidenceReader = () => Promise.reject(new AttestError('SERVER_UNAVAILABLE', 'no route'));
+    const source = ledgerEvidence({
+      ...{ found, place: { state: found.directory }, now: () => NOW },
+      readerOf: (name) => (name === 'staging' ? down : undefined),
+    });
+    const gather = (digest: string) =>
+      gatherPromotion([{ ref: 'web', digest }], { environment: 'production', rule, time: NOW }, { source, env: {} });
+    expect((await gather(IMAGE)).process.images).toMatchObject([{ known: { set: setOf(1) } }]);
+    await expect(gather(`sha256:${'b'.repeat(64)}`)).rejects.toMatchObject({ code: 'SERVER_UNAVAILABLE' });
   });
 });
 

@@ -181,7 +181,7 @@ describe("production's server", () => {
     });
     try {
       evidence.start({ signer: signerOf('live'), settle: async () => undefined });
-      const fresh = await evidence.source(environment, [IMAGE]);
+      const fresh = await evidence.source('staging', [IMAGE]);
       await evidence.poll();
       const revoked = [{ environment: 'staging', digest: recordOf(2) }];
       expect([fresh.evidence.applied.map(({ set }) => set), fresh.evidence.revoked, fresh.refused]).toEqual([
@@ -192,7 +192,7 @@ describe("production's server", () => {
       expect([evidence.known(environment), evidence.stale(environment)]).toEqual([fresh.evidence, undefined]);
       await staging.close();
       await evidence.poll();
-      await expect(evidence.source(environment, [IMAGE])).rejects.toMatchObject({
+      await expect(evidence.source('staging', [IMAGE])).rejects.toMatchObject({
         code: 'SERVER_UNAVAILABLE',
       });
       const source = `server ${staging.url}`;

@@ -165,16 +165,12 @@ export function openEvidence(options: EvidenceOptions): EvidenceService {
 
   return {
     own,
-    async source(environment, images) {
-      const project = protection()?.found.project;
-      const answers = stagesOf(environment).map((name) => {
-        const origin = plan().get(name);
-        if (project !== undefined && origin !== undefined)
-          return view.ask(name, images, origin.read, project);
-        const message = `not ready: the server does not follow the promotions of ${JSON.stringify(name)}`;
-        return Promise.reject(new WebhookError('NOT_READY', message));
-      });
-      return joinProved((await Promise.all(answers)).flat());
+    async source(name, images) {
+      const [project, origin] = [protection()?.found.project, plan().get(name)];
+      if (project !== undefined && origin !== undefined)
+        return joinProved(await view.ask(name, images, origin.read, project));
+      const message = `not ready: the server does not follow the promotions of ${JSON.stringify(name)}`;
+      throw new WebhookError('NOT_READY', message);
     },
     want(environment, images) {
       for (const name of stagesOf(environment)) view.want(name, images);
