@@ -192,12 +192,12 @@ async function evaluateWith(
 
 /** The facts about a promotion. A check without a record asks nobody, and only warns of the process. */
 async function processOf(
-  { settings: { key, found, args }, environment, io }: Check,
+  { settings: { key, found, args, stated }, environment, io }: Check,
   documents: readonly Document[],
 ): Promise<Pick<GatheredPromotion, 'process' | 'evidence'>> {
   if (key === undefined) return { process: { isUnsigned: true }, evidence: [] };
   if (found === undefined || environment?.promotion === undefined) return { process: {}, evidence: [] };
-  const target = { environment: environment.name, rule: environment.promotion, time: io.now() };
+  const target = { environment: environment.name, application: stated?.application, rule: environment.promotion, time: io.now() };
   return (await import('./promotion.ts')).promotionOfCheck(documents, target, { found, args, io });
 }
 

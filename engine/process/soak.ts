@@ -12,6 +12,7 @@ export const soakOf = ({ soak = '0s' }: PromotionRule): string => soak;
 /** The environment that a set is for, with its rule, and the time of the decision. */
 export interface PromotionTarget {
   readonly environment: string;
+  readonly application?: string | undefined;
   readonly rule: PromotionRule;
   readonly time: Date;
 }
@@ -34,9 +35,10 @@ export function promotedImages(
       ?.find((one) => one.images.includes(digest) && !isRevoked(one.environment, [one.set, one.record]));
     if (known !== undefined)
       return { ...image, known: { statement: known.statement, set: known.set }, soaks: [] };
-    const soaks = target.rule.from.map((environment) =>
-      bestSoak(environment, soaksOf(image, applied.get(environment) ?? [], target, isRevoked)),
-    );
+    const soaks = target.rule.from.map((environment) => {
+      const counted = aboutImage(digest, applied.get(environment) ?? [], target);
+      return bestSoak(environment, soaksOf(image, counted, target, isRevoked));
+    });
     return { ...image, soaks };
   });
 }
@@ -69,6 +71,22 @@ type SeenSoak = Exclude<Soak, { readonly state: 'missing' }>;
 
 const latestFirst = (a: AppliedImages, b: AppliedImages): number =>
   Date.parse(b.time) - Date.parse(a.time) || bytewise(a.statement, b.statement);
+
+/**
+ * The statements about an image. Those of the same application count alone if there are any. Otherwise a quiet worker with the same image
+ * would lend its soak and its metrics to a failing web server.
+ */
+function aboutImage(
+  digest: string,
+  applied: readonly AppliedImages[],
+  { application }: PromotionTarget,
+): readonly AppliedImages[] {
+  const all = applied.filter(
+    ({ images, runs }) => images.includes(digest) || runs.some(({ image }) => image === digest),
+  );
+  const own = all.filter((one) => application !== undefined && one.application === application);
+  return own.length > 0 ? own : all;
+}
 
 /** One soak for each statement of each run of the image. The statement that reaches furthest says whether a run has ended. */
 function soaksOf(

@@ -14,6 +14,7 @@ import { isSignedBy } from './timeline.ts';
 /** The images of one environment to search for. */
 export interface EvidenceQuery {
   readonly environment: string;
+  /** Digests. A space and a name after a digest limit its search to that application. */
   readonly images: readonly string[];
   /** The keys (SPKI DER) of the environment's server. */
   readonly keys: readonly Uint8Array[];
@@ -48,17 +49,19 @@ export async function searchEvidence(
  * These include the latest finished soak of every length.
  */
 async function* aboutImage(
-  image: string,
+  wanted: string,
   query: EvidenceQuery,
   revoked: ReadonlySet<string>,
   search: LedgerSearch,
 ): AsyncGenerator<LedgerRow> {
+  const [image = '', application] = wanted.split(' ');
   const counts = (...digests: readonly string[]): boolean => !digests.some((one) => revoked.has(one));
   const longestMs = { ready: -1, stored: -1 };
   let [isListed, newest] = [false, 0];
   for await (const row of rowsOf(query, { type: APPLIED_TYPE, image }, search)) {
     const applied = appliedImagesOf(row.payload);
     if (applied?.environment !== query.environment) continue;
+    if (application !== undefined && applied.application !== application) continue;
     const runs = applied.runs.filter((run) => run.image === image);
     const lists: boolean = !isListed && applied.images.includes(image) && counts(applied.set, applied.record);
     const longer = runs.filter(

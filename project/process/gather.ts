@@ -6,7 +6,7 @@ import { metricQueries } from '../../engine/process/metrics.ts';
 import { type PromotionTarget, promotedImages, statementsOf } from '../../engine/process/soak.ts';
 import type { ProcessFacts } from '../../engine/process/state.ts';
 import { measure, type PrometheusOptions } from './prometheus.ts';
-import type { EvidenceSource } from './source.ts';
+import { type EvidenceSource, imagesToAsk } from './source.ts';
 
 export interface GatheredPromotion {
   readonly process: ProcessFacts;
@@ -26,10 +26,11 @@ export async function gatherPromotion(
   target: PromotionTarget,
   { source, ...prometheus }: PrometheusOptions & { readonly source: EvidenceSource },
 ): Promise<GatheredPromotion> {
-  const digests = digestsOf(images);
+  const digests = imagesToAsk(images);
   if (digests.length === 0) return { process: {}, evidence: [], refused: [] };
   const own = await source(target.environment, digests);
-  const wanted = digestsOf(promotedImages(images, own.evidence, target).filter(({ known }) => !known));
+  const fresh = promotedImages(images, own.evidence, target).filter(({ known }) => known === undefined);
+  const wanted = imagesToAsk(fresh, target.application);
   const earlier = wanted.length === 0 ? [] : target.rule.from.map((name) => source(name, wanted));
   const { evidence, files, refused } = joinProved([own, ...(await Promise.all(earlier))]);
   const promoted = promotedImages(images, evidence, target);
@@ -39,7 +40,3 @@ export async function gatherPromotion(
     refused,
   };
 }
-
-const digestsOf = (images: readonly SetImage[]): readonly string[] => [
-  ...new Set(images.flatMap(({ digest }) => digest ?? [])),
-];

@@ -2,14 +2,21 @@
 // The ways in which a check, an admission and the web UI get the evidence for a promotion.
 import type { Environment } from '../../engine/config/project.ts';
 import type { Refusal } from '../../engine/delivery/bundle/set.ts';
+import { runKey } from '../../engine/delivery/timeline/timeline.ts';
 import type { ProvedEvidence } from '../../engine/process/evidence.ts';
-import type { PromotionEvidence } from '../../engine/process/facts.ts';
+import type { PromotionEvidence, SetImage } from '../../engine/process/facts.ts';
 
 /**
- * Asks afresh what an environment has signed about these images (`sha256:…`), and what it has revoked.
+ * Asks afresh what an environment has signed about these images (`imagesToAsk`), and what it has revoked.
  * Rejects with {AttestError} SERVER_* | LEDGER_* if it gives no answer.
  */
 export type EvidenceSource = (environment: string, images: readonly string[]) => Promise<ProvedEvidence>;
+
+/** The digests of images. Each comes a second time with the name of an application, whose own statements are then searched too. */
+export const imagesToAsk = (images: readonly SetImage[], application?: string): readonly string[] =>
+  [...new Set(images.flatMap(({ digest }) => digest ?? []))].flatMap((digest) =>
+    application === undefined ? digest : [digest, runKey(application, digest)],
+  );
 
 /** The names of an environment and of those that it promotes from. */
 export const stagesOf = ({ name, promotion }: Pick<Environment, 'name' | 'promotion'>): readonly string[] => [

@@ -54,7 +54,7 @@ export function verifiedPromotion(
   const images = promotedImages(
     imagesOf(content, decided),
     { applied, revoked: applied.flatMap((one) => revokedIn(one, context)) },
-    { environment: name, rule, time: new Date(decided.time) },
+    { environment: name, application: decided.scope.application, rule, time: new Date(decided.time) },
   );
   const promotion = promotionByRecord(rule, images, decided.process);
   if (liftIn(decided.process, 'promotion') !== undefined) return { promotion };

@@ -82,12 +82,13 @@ export const haveFreezesChanged = (
 
 /** How the soaks of a change differ from those of its check. Undefined if they are the same. */
 export function soakNews(
-  { process: seen }: RequestedChange,
+  { process: seen, application }: RequestedChange,
   { environment: { name, promotion: rule }, evidence, now }: ProcessFacts,
 ): 'finished' | 'changed' | undefined {
   if (rule === undefined || seen === undefined || seen.images.length === 0) return undefined;
-  const images = promotedImages(seen.images, evidence(seen.images), {
+  const images = promotedImages(seen.images, evidence(seen.images, application), {
     environment: name,
+    application,
     rule,
     time: now,
   });

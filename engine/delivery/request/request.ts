@@ -76,7 +76,7 @@ export interface RequestFacts {
   /** Whether the requester of a change is still among the deployers, with the same key and under the same name. */
   readonly mayAsk: (change: RequestedChange) => boolean;
   /** The last known evidence for the promotion of these images. */
-  readonly evidence: (images: readonly SetImage[]) => PromotionEvidence;
+  readonly evidence: (images: readonly SetImage[], application: string) => PromotionEvidence;
   readonly now: Date;
 }
 

@@ -141,6 +141,25 @@ describe('the evidence in a ledger', () => {
 });
 
 describe('gatherPromotion', () => {
+  it("takes the run of the same application, and another's only if it has not had the image", async () => {
+    const { found } = await ledgerWith(
+      ['test', ran('staging', 1, 0, 2, 'replaced', { application: 'web' })],
+      ['test', ran('staging', 2, 0, 1, 'unready', { application: 'api' })],
+      ['test', ran('staging', 3, 1, 3, undefined, { application: 'worker' })],
+    );
+    const source = ledgerEvidence({ found, place: { state: found.directory }, now: () => NOW });
+    const soaksOf = async (application: string) => {
+      const target = { environment: 'production', application, rule, time: NOW };
+      const { process } = await gatherPromotion([{ ref: 'web', digest: IMAGE }], target, { source, env: {} });
+      return process.images?.[0]?.soaks;
+    };
+    expect([await soaksOf('web'), await soaksOf('api'), await soaksOf('other')]).toMatchObject([
+      [{ state: 'finished', workloads: ['apps/Deployment/shop/web'] }],
+      [{ state: 'interrupted', workloads: ['apps/Deployment/shop/api'] }],
+      [{ state: 'finished', workloads: ['apps/Deployment/shop/worker'] }],
+    ]);
+  });
+
   it('needs an answer from the earlier environment only for a new image', async () => {
     const { found } = await ledgerWith(['live', ran('production', 1, 0, 0)]);
     const down: EvidenceReader = () => Promise.reject(new AttestError('SERVER_UNAVAILABLE', 'no route'));

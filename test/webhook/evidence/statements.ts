@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Statements about images, as the server of an environment writes them.
 import { type Ledger, readSigner, signStatement } from '../../../attest/index.ts';
+import type { AppliedPredicate } from '../../../engine/delivery/timeline/applied.ts';
 import { appliedStatement, eventStatements } from '../../../engine/delivery/timeline/statements.ts';
 import type { ImageRun } from '../../../engine/process/facts.ts';
 import { later, NOW } from '../../engine/delivery/bundle/approved.ts';
@@ -18,11 +19,12 @@ export function ran(
   from: number,
   until: number,
   ended?: ImageRun['ended'],
+  more: Pick<AppliedPredicate, 'application'> = {},
 ): string {
   const [start = '', time = ''] = [from, until].map((hour) => later(hour - 48).toISOString());
   const run = {
     image: IMAGE,
-    workloads: ['apps/Deployment/shop/web'],
+    workloads: [`apps/Deployment/shop/${more.application ?? 'web'}`],
     how: 'ready',
     from: start,
     until: time,
@@ -35,6 +37,7 @@ export function ran(
       record: { sha256: recordOf(n) },
       status: 'complete',
       images: [IMAGE],
+      ...more,
     },
     ...{ counts: { objects: 1, missing: 0, extra: 0, unseen: 0 }, missing: [], extra: [], unseen: [] },
     runs: [{ ...run, ...(ended && { ended }), sets: [setOf(n)], records: [recordOf(n)] }],

@@ -13,6 +13,7 @@ import { SOAK_RULE } from '../../../engine/process/rules.ts';
 import type { LedgerLocation } from '../../../project/ledger/location.ts';
 import { personOfToken } from '../../../project/people/standing.ts';
 import type { Deliveries } from '../../delivery/index.ts';
+import { imagesToAsk } from '../../../project/process/source.ts';
 import { WebhookError } from '../../error.ts';
 import type { Log } from '../../observability/log.ts';
 import type { CheckService } from '../check/endpoint.ts';
@@ -89,11 +90,8 @@ export function factsOf(name: string, context: ChangesContext): RequestFacts {
         (['id', 'trust', 'starter'] as const).every((key) => today[key] === requester?.[key]);
       return isSame && mayDeploy(project, environment, identity);
     },
-    evidence: (images) => {
-      deliveries.evidence.want(
-        environment,
-        images.flatMap(({ digest }) => digest ?? []),
-      );
+    evidence: (images, application) => {
+      deliveries.evidence.want(environment, imagesToAsk(images, application));
       return deliveries.evidence.known(environment);
     },
     binding: rules.binding,

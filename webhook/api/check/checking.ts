@@ -93,6 +93,7 @@ export interface CheckFacts {
 /** What the thread returns in place of a result if it lacks `process`. It does not wait for Prometheus, so that other checks go on. */
 export interface PromotionQuestion {
   readonly images: readonly SetImage[];
+  readonly application: string | undefined;
   readonly rule: PromotionRule;
 }
 
@@ -153,7 +154,7 @@ export async function checkSet(
   const deletes = request.deletes?.map(nameOnly);
   const documents = readVerifiedSet(request, deletes, options);
   const rule = rules.process?.promotion;
-  if (rule !== undefined && facts.process === undefined) return { images: setImagesOf(documents), rule };
+  if (rule !== undefined && facts.process === undefined) return { images: setImagesOf(documents), application: request.application, rule };
   const claims = await verifyAttestations(documents, environment, facts);
   const { minor = KUBERNETES_MINOR } = environment;
   // Custom resource definitions in the set describe the other objects in it, as in `check`.

@@ -26,7 +26,7 @@ export const withPromotion =
     // Half of the time is kept for the evaluation, and so a silent Prometheus is named before the check's own deadline.
     const { process, evidence, refused } = await gatherPromotion(
       first.images,
-      { environment, rule: first.rule, time },
+      { environment, application: first.application, rule: first.rule, time },
       { ...sources, timeoutMs: Math.floor((endMs - performance.now()) / 2) },
     );
     for (const message of new Set(refused)) log({ level: 'warn', event: 'check', environment, message });

@@ -42,7 +42,7 @@ interface Entry {
 }
 
 const STALE_MS = 5 * 60_000;
-const MOST_WANTED = 500;
+const MOST_WANTED = 1_000;
 /** These errors may concern one environment, which must not hold up the others. */
 const OF_ONE_ENVIRONMENT = ['SERVER_REFUSED', 'NOT_READY', 'TRUST_SHAPE'];
 
