@@ -116,11 +116,12 @@ export function appliedImagesOf(payload: Uint8Array): AppliedImages | undefined 
   if (at(statement, 'predicateType') !== APPLIED_TYPE || !runs.every(isRun)) return undefined;
   if (set === undefined || environment === undefined || record === undefined || !isTime(time))
     return undefined;
-  const images = textsAt(predicate, 'images');
+  const [images, storedOnly] = [textsAt(predicate, 'images'), textsAt(predicate, 'storedOnly')];
   const [application, revision] = [textAt(predicate, 'application'), textAt(predicate, 'revision')];
   return {
     ...{ statement: hash('sha256', payload), environment, set, record, time, images, runs },
     ...{ ...(application && { application }), ...(revision && { revision }) },
+    ...(storedOnly.length > 0 && { storedOnly }),
   };
 }
 

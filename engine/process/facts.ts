@@ -30,6 +30,8 @@ export interface AppliedImages {
   readonly revision?: string;
   /** The digests of the set's images, ready or not. */
   readonly images: readonly string[];
+  /** Those of `images` that no object with lasting pods has. */
+  readonly storedOnly?: readonly string[];
   readonly runs: readonly ImageRun[];
 }
 

@@ -28,11 +28,13 @@ export function promotedImages(
     digests.some((digest) => revoked.has(`${environment}\n${digest}`));
   const applied = Map.groupBy(evidence.applied.toSorted(latestFirst), ({ environment }) => environment);
   return images.map((image) => {
-    const { digest } = image;
+    const { digest, isLasting } = image;
     if (digest === undefined) return { ...image, soaks: [] };
+    // A CronJob or a HelmRelease needs no ready pods, so it must not bring an image in for a Deployment.
     const known = applied
       .get(target.environment)
-      ?.find((one) => one.images.includes(digest) && !isRevoked(one.environment, [one.set, one.record]));
+      ?.filter(({ storedOnly }) => !(isLasting && storedOnly?.includes(digest)))
+      .find((one) => one.images.includes(digest) && !isRevoked(one.environment, [one.set, one.record]));
     if (known !== undefined)
       return { ...image, known: { statement: known.statement, set: known.set }, soaks: [] };
     const soaks = target.rule.from.map((environment) => {

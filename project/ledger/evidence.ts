@@ -45,8 +45,8 @@ export async function searchEvidence(
 }
 
 /**
- * Yields the newest statement that lists an image, the newest ones with its runs, and each older run that is longer than all newer ones.
- * These include the latest finished soak of every length.
+ * Yields the newest statements that list an image with and without lasting pods, the newest ones with its runs, and each older run that is
+ * longer than all newer ones. These include the latest finished soak of every length.
  */
 async function* aboutImage(
   wanted: string,
@@ -57,21 +57,23 @@ async function* aboutImage(
   const [image = '', application] = wanted.split(' ');
   const counts = (...digests: readonly string[]): boolean => !digests.some((one) => revoked.has(one));
   const longestMs = { ready: -1, stored: -1 };
-  let [isListed, newest] = [false, 0];
+  const isListed = { ready: false, stored: false };
+  let newest = 0;
   for await (const row of rowsOf(query, { type: APPLIED_TYPE, image }, search)) {
     const applied = appliedImagesOf(row.payload);
     if (applied?.environment !== query.environment) continue;
     if (application !== undefined && applied.application !== application) continue;
     const runs = applied.runs.filter((run) => run.image === image);
-    const lists: boolean = !isListed && applied.images.includes(image) && counts(applied.set, applied.record);
+    const how = applied.storedOnly?.includes(image) ? 'stored' : 'ready';
+    const lists = !isListed[how] && applied.images.includes(image) && counts(applied.set, applied.record);
     const longer = runs.filter(
       (run) => counts(...run.sets, ...run.records) && lengthMs(run) > longestMs[run.how],
     );
     for (const run of longer) longestMs[run.how] = Math.max(longestMs[run.how], lengthMs(run));
-    isListed ||= lists;
+    isListed[how] ||= lists;
     newest += Number(runs.length > 0);
     if (lists || longer.length > 0 || (runs.length > 0 && newest <= NEWEST)) yield row;
-    if (isListed && (query.soakMs === undefined || longestMs.ready >= query.soakMs)) return;
+    if (isListed.ready && (query.soakMs === undefined || longestMs.ready >= query.soakMs)) return;
   }
 }
 

@@ -45,6 +45,8 @@ export interface AppliedPredicate {
   readonly revision?: string;
   /** The digests of the set's images. */
   readonly images?: readonly string[];
+  /** Those of `images` that no object with lasting pods has. Absent if there are none. */
+  readonly storedOnly?: readonly string[];
   /** The runs of the application's images that have just begun, reached a soak or ended. */
   readonly runs?: readonly ImageRun[];
 }

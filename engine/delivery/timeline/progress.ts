@@ -8,7 +8,7 @@ import { isHook, isJob, splitObjectId } from '../ids.ts';
 import type { Situation } from '../situation.ts';
 import { type AppliedPredicate, appliedSummary } from './applied.ts';
 import { type EventOf, failedRun, GONE } from './events.ts';
-import { imagesOfSet, isRevoked } from './running.ts';
+import { imagesOfSet, isRevoked, storedOnlyIn } from './running.ts';
 import { isInForce } from './timeline.ts';
 
 /** A statement that is due. */
@@ -164,6 +164,7 @@ function aboutSet(
 ): Omit<DueReport['applied'], 'time' | 'status'> {
   const listed = (ids: readonly string[]): readonly string[] => ids.toSorted().slice(0, MOST_IDS);
   const { application, revision } = set;
+  const storedOnly = listsImages && !isRevoked(set, situation) ? storedOnlyIn(set) : [];
   return {
     ...{ environment: situation.environment.name, record: { sha256: set.record } },
     counts: {
@@ -177,6 +178,7 @@ function aboutSet(
       ...{ ...(application !== undefined && { application }), ...(revision !== undefined && { revision }) },
       images: isRevoked(set, situation) ? [] : imagesOfSet(set),
     }),
+    ...(storedOnly.length > 0 && { storedOnly }),
   };
 }
 

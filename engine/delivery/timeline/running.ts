@@ -59,6 +59,12 @@ function holdersIn({ objects }: ApprovedSet): readonly ImageHolder[] {
 export const imagesOfSet = (set: ApprovedSet): readonly string[] =>
   [...new Set(holdersIn(set).flatMap(({ images }) => images))].sort(bytewise);
 
+/** Those of a set's images that no object with lasting pods has. */
+export function storedOnlyIn(set: ApprovedSet): readonly string[] {
+  const lasting = new Set(holdersIn(set).flatMap(({ images, isLasting }) => (isLasting ? images : [])));
+  return imagesOfSet(set).filter((image) => !lasting.has(image));
+}
+
 export const isRevoked = ({ record, revoked }: ApprovedSet, { timeline }: Situation): boolean =>
   revoked !== undefined || timeline.revoked.has(record);
 

@@ -188,6 +188,7 @@ describe('the run of an image', () => {
     await passMinutes(world, 1);
     await passMinutes(world, 120);
     expect([soak(world, A, false), soak(world)]).toEqual(['finished 120', 'missing']);
+    expect(appliedIn(world).at(-1)?.storedOnly).toEqual([A]);
   });
 
   it('is not signed, and no image is listed, outside a promotion', async () => {

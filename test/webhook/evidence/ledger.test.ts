@@ -141,6 +141,23 @@ describe('the evidence in a ledger', () => {
 });
 
 describe('gatherPromotion', () => {
+  it('takes an image as new for a Deployment if only objects without lasting pods have had it', async () => {
+    const asJob = ['live', ran('production', 2, 1, 1, undefined, { storedOnly: [IMAGE] })] as const;
+    const knownBy = async (...statements: Parameters<typeof ledgerWith>) => {
+      const { found } = await ledgerWith(...statements);
+      const { process } = await gatherPromotion(
+        [{ ref: 'job', digest: IMAGE }, { ref: 'web', digest: IMAGE, isLasting: true }],
+        { environment: 'production', rule, time: NOW },
+        { source: ledgerEvidence({ found, place: { state: found.directory }, now: () => NOW }), env: {} },
+      );
+      return process.images?.map(({ known }) => known?.set);
+    };
+    expect([await knownBy(asJob), await knownBy(['live', ran('production', 1, 0, 0)], asJob)]).toEqual([
+      [setOf(2), undefined],
+      [setOf(2), setOf(1)],
+    ]);
+  });
+
   it("takes the run of the same application, and another's only if it has not had the image", async () => {
     const { found } = await ledgerWith(
       ['test', ran('staging', 1, 0, 2, 'replaced', { application: 'web' })],

@@ -19,7 +19,7 @@ export function ran(
   from: number,
   until: number,
   ended?: ImageRun['ended'],
-  more: Pick<AppliedPredicate, 'application'> = {},
+  more: Pick<AppliedPredicate, 'application' | 'storedOnly'> = {},
 ): string {
   const [start = '', time = ''] = [from, until].map((hour) => later(hour - 48).toISOString());
   const run = {
