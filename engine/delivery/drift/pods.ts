@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Follows the pods of a lasting workload from one status to the next, for the soak of its images. A rolling update or a scaling leaves
 // pods unavailable for a while, which is no break. A pod that stops being available by itself is one.
-import { at, type Fields, textAt } from '../../../base/json/fields.ts';
+import { at, type Fields, listAt, textAt } from '../../../base/json/fields.ts';
 import { kindNameOf } from '../compare/free.ts';
 import { count, isAvailable, replicasOf } from './available.ts';
 
@@ -75,4 +75,21 @@ export function podsOf(object: Fields, before: Pods | undefined): Pods | undefin
     breaks: breaks + Number(wasRunning),
     available,
   };
+}
+
+/** Whether the status of an object that does not `keepsPods` says that its pods fail. Operators mostly use the field names of Kubernetes. */
+export function reportsFailure(object: Fields): boolean {
+  const text = (name: string): string => textAt(object, 'status', name) ?? '';
+  if (kindNameOf(object) === 'batch/CronJob')
+    return listAt(object, 'status', 'active').length === 0 && text('lastSuccessfulTime') < text('lastScheduleTime');
+  const isDown = (condition: unknown): boolean =>
+    ['Ready', 'Available'].includes(textAt(condition, 'type') ?? '') && at(condition, 'status') === 'False';
+  const ready = at(object, 'status', 'readyReplicas') ?? at(object, 'status', 'availableReplicas');
+  // A Pod that has finished is not ready either.
+  if (text('phase') === 'Succeeded') return false;
+  return (
+    text('phase') === 'Failed' ||
+    listAt(object, 'status', 'conditions').some(isDown) ||
+    (typeof ready === 'number' && ready < count(object, 'replicas'))
+  );
 }

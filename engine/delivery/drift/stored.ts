@@ -10,7 +10,7 @@ import { exactText } from '../../record/canonical.ts';
 import { groupOf } from '../../schema/table.ts';
 import type { AdmittedObject } from '../actor/request.ts';
 import { hasFailed, isAvailable, isUpdated } from './available.ts';
-import { type Pods, podsOf } from './pods.ts';
+import { type Pods, podsOf, reportsFailure } from './pods.ts';
 
 /** An object without its status. The same content is the same value, so results can be cached by it. */
 export interface StoredContent {
@@ -36,6 +36,8 @@ export interface StoredObject {
   readonly hasFailed: boolean;
   /** Only for a workload that keeps pods running. */
   readonly pods?: Pods;
+  /** For any other object: whether its status says that its pods fail. */
+  readonly isFailing?: true;
 }
 
 /** Packs an object from the API server. `before`, or its content, is reused if only the status has changed. */
@@ -49,7 +51,7 @@ export function storedObjectOf(object: Fields, before?: StoredObject): StoredObj
     hasFailed: hasFailed(object),
   };
   const pods = podsOf(object, before?.pods);
-  const stored = { content, ...state, ...(pods && { pods }) };
+  const stored: StoredObject = { content, ...state, ...(pods ? { pods } : reportsFailure(object) && { isFailing: true }) };
   return before?.content === content && isDeepStrictEqual(before, stored) ? before : stored;
 }
 

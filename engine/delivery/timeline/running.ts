@@ -124,7 +124,7 @@ function storedState(wanted: WantedImage, inspection: Inspection): ObjectState {
   const { id, object, wasReady } = wanted;
   const stored = inspection.cluster.read(id);
   const hasFailed = isStored(stored)
-    ? stored.hasFailed
+    ? stored.hasFailed || stored.isFailing
     : inspection.situation.timeline.stored.get(id)?.digest === failedRun(object.digest);
   if (hasFailed) return 'unready';
   const state = isJob(id) || isHook(object) ? 'ready' : contentState(wanted, inspection);

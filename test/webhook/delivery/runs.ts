@@ -3,6 +3,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ledgerProgress } from '../../../engine/delivery/gitops/progress/ledger.ts';
 import { eventsOf } from '../../../engine/delivery/timeline/timeline.ts';
+import type { JsonObject } from '../../../engine/manifest/index.ts';
 import { appliedImagesOf } from '../../../engine/process/evidence.ts';
 import { promotedImages } from '../../../engine/process/soak.ts';
 import { PRODUCTION } from '../../engine/delivery/bundle/approved.ts';
@@ -189,6 +190,31 @@ describe('the run of an image', () => {
     await passMinutes(world, 120);
     expect([soak(world, A, false), soak(world)]).toEqual(['finished 120', 'missing']);
     expect(appliedIn(world).at(-1)?.storedOnly).toEqual([A]);
+  });
+
+  const spec = job(`1@${A}`)['spec'] ?? {};
+  const cron = { ...job(), kind: 'CronJob', spec: { schedule: '0 * * * *', jobTemplate: { spec } } };
+  const custom = { ...job(), apiVersion: 'apps.example/v1', kind: 'CloneSet', spec };
+  const [EARLY, LATE] = ['2026-11-24T10:00:00Z', '2026-11-24T11:00:00Z'];
+
+  it.each<[string, Thing, JsonObject, JsonObject]>([
+    [
+      'the last Job of a CronJob has failed',
+      cron,
+      { lastScheduleTime: LATE, lastSuccessfulTime: EARLY, active: [{ name: 'running' }] },
+      { lastScheduleTime: LATE, lastSuccessfulTime: EARLY },
+    ],
+    ['a custom kind lacks a ready pod', custom, { replicas: 2, readyReplicas: 2 }, { replicas: 2, readyReplicas: 1 }],
+    ['a custom kind is not ready', custom, {}, { conditions: [{ type: 'Ready', status: 'False' }] }],
+  ])('ends when %s', async (_what, thing, good, bad) => {
+    const world = await open();
+    await world.deploy([thing]);
+    await world.plant({ ...thing, status: good });
+    await world.tend();
+    await passMinutes(world, 60);
+    await world.plant({ ...thing, status: bad });
+    await passMinutes(world, 120);
+    expect(soak(world, A, false)).toBe('interrupted 60');
   });
 
   it('is not signed, and no image is listed, outside a promotion', async () => {

@@ -143,7 +143,7 @@ describe('the evidence in a ledger', () => {
 describe('gatherPromotion', () => {
   it('takes an image as new for a Deployment if only objects without lasting pods have had it', async () => {
     const asJob = ['live', ran('production', 2, 1, 1, undefined, { storedOnly: [IMAGE] })] as const;
-    const knownBy = async (...statements: Parameters<typeof ledgerWith>) => {
+    const knownBy = async (...statements: readonly (readonly [string, string])[]) => {
       const { found } = await ledgerWith(...statements);
       const { process } = await gatherPromotion(
         [{ ref: 'job', digest: IMAGE }, { ref: 'web', digest: IMAGE, isLasting: true }],

@@ -148,7 +148,7 @@ describe('a command that signs its own record', () => {
     writeFileSync(join(folder, 'token'), await tokenOf('production'));
     const args = parseCommand(check, [`--id-token=${join(folder, 'token')}`, '--record=record.json']);
     const source = commandEvidence({ found, args, io: worldOf({ now }) }, { state: liveState });
-    const { evidence } = await source({ name: 'staging' }, [IMAGE]);
+    const { evidence } = await source('staging', [IMAGE]);
     expect(evidence.applied.map(({ set }) => set)).toEqual([setOf(2), setOf(1)]);
   });
 });
