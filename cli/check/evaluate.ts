@@ -197,7 +197,12 @@ async function processOf(
 ): Promise<Pick<GatheredPromotion, 'process' | 'evidence'>> {
   if (key === undefined) return { process: { isUnsigned: true }, evidence: [] };
   if (found === undefined || environment?.promotion === undefined) return { process: {}, evidence: [] };
-  const target = { environment: environment.name, application: stated?.application, rule: environment.promotion, time: io.now() };
+  const target = {
+    environment: environment.name,
+    application: stated?.application,
+    rule: environment.promotion,
+    time: io.now(),
+  };
   return (await import('./promotion.ts')).promotionOfCheck(documents, target, { found, args, io });
 }
 

@@ -81,7 +81,9 @@ export function podsOf(object: Fields, before: Pods | undefined): Pods | undefin
 export function reportsFailure(object: Fields): boolean {
   const text = (name: string): string => textAt(object, 'status', name) ?? '';
   if (kindNameOf(object) === 'batch/CronJob')
-    return listAt(object, 'status', 'active').length === 0 && text('lastSuccessfulTime') < text('lastScheduleTime');
+    return (
+      listAt(object, 'status', 'active').length === 0 && text('lastSuccessfulTime') < text('lastScheduleTime')
+    );
   const isDown = (condition: unknown): boolean =>
     ['Ready', 'Available'].includes(textAt(condition, 'type') ?? '') && at(condition, 'status') === 'False';
   const ready = at(object, 'status', 'readyReplicas') ?? at(object, 'status', 'availableReplicas');

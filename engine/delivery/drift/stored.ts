@@ -51,7 +51,11 @@ export function storedObjectOf(object: Fields, before?: StoredObject): StoredObj
     hasFailed: hasFailed(object),
   };
   const pods = podsOf(object, before?.pods);
-  const stored: StoredObject = { content, ...state, ...(pods ? { pods } : reportsFailure(object) && { isFailing: true }) };
+  const stored: StoredObject = {
+    content,
+    ...state,
+    ...(pods ? { pods } : reportsFailure(object) && { isFailing: true }),
+  };
   return before?.content === content && isDeepStrictEqual(before, stored) ? before : stored;
 }
 

@@ -204,7 +204,12 @@ describe('the run of an image', () => {
       { lastScheduleTime: LATE, lastSuccessfulTime: EARLY, active: [{ name: 'running' }] },
       { lastScheduleTime: LATE, lastSuccessfulTime: EARLY },
     ],
-    ['a custom kind lacks a ready pod', custom, { replicas: 2, readyReplicas: 2 }, { replicas: 2, readyReplicas: 1 }],
+    [
+      'a custom kind lacks a ready pod',
+      custom,
+      { replicas: 2, readyReplicas: 2 },
+      { replicas: 2, readyReplicas: 1 },
+    ],
     ['a custom kind is not ready', custom, {}, { conditions: [{ type: 'Ready', status: 'False' }] }],
   ])('ends when %s', async (_what, thing, good, bad) => {
     const world = await open();

@@ -13,6 +13,7 @@ import type { EvidenceReader } from '../../../project/process/exchange.ts';
 import { gatherPromotion } from '../../../project/process/gather.ts';
 import { ledgerEvidence } from '../../../project/process/local.ts';
 import { readWithdrawals } from '../../../project/process/revoked.ts';
+import { ownReader } from '../../../webhook/delivery/evidence/own.ts';
 import { openEvidenceView } from '../../../webhook/delivery/evidence/view.ts';
 import { keyOf, later, NOW, PRODUCTION, pairOf, signedBy } from '../../engine/delivery/bundle/approved.ts';
 import { projectOf } from '../../engine/evaluator.ts';
@@ -146,7 +147,10 @@ describe('gatherPromotion', () => {
     const knownBy = async (...statements: readonly (readonly [string, string])[]) => {
       const { found } = await ledgerWith(...statements);
       const { process } = await gatherPromotion(
-        [{ ref: 'job', digest: IMAGE }, { ref: 'web', digest: IMAGE, isLasting: true }],
+        [
+          { ref: 'job', digest: IMAGE },
+          { ref: 'web', digest: IMAGE, isLasting: true },
+        ],
         { environment: 'production', rule, time: NOW },
         { source: ledgerEvidence({ found, place: { state: found.directory }, now: () => NOW }), env: {} },
       );
@@ -185,9 +189,27 @@ describe('gatherPromotion', () => {
       readerOf: (name) => (name === 'staging' ? down : undefined),
     });
     const gather = (digest: string) =>
-      gatherPromotion([{ ref: 'web', digest }], { environment: 'production', rule, time: NOW }, { source, env: {} });
+      gatherPromotion(
+        [{ ref: 'web', digest }],
+        { environment: 'production', rule, time: NOW },
+        { source, env: {} },
+      );
     expect((await gather(IMAGE)).process.images).toMatchObject([{ known: { set: setOf(1) } }]);
     await expect(gather(`sha256:${'b'.repeat(64)}`)).rejects.toMatchObject({ code: 'SERVER_UNAVAILABLE' });
+  });
+});
+
+describe("a server's own answer", () => {
+  it('is empty for an environment that requires no record, and an error while the sets of another are unknown', async () => {
+    const project = projectOf({ environments: [STAGING, { ...LIVE, require: ['policy'] }] });
+    const read = ownReader({
+      ...{ found: () => ({ project, directory: root }), situationOf: () => undefined, published: () => [] },
+      ...{ advance: async () => undefined, search: () => Promise.reject(), now: () => NOW },
+    });
+    expect(await read([{ name: 'production', images: [IMAGE] }])).toEqual([
+      { name: 'production', version: '', revoked: [], records: [] },
+    ]);
+    await expect(read([{ name: 'staging', images: [IMAGE] }])).rejects.toMatchObject({ code: 'NOT_READY' });
   });
 });
 

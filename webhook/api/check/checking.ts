@@ -154,7 +154,8 @@ export async function checkSet(
   const deletes = request.deletes?.map(nameOnly);
   const documents = readVerifiedSet(request, deletes, options);
   const rule = rules.process?.promotion;
-  if (rule !== undefined && facts.process === undefined) return { images: setImagesOf(documents), application: request.application, rule };
+  if (rule !== undefined && facts.process === undefined)
+    return { images: setImagesOf(documents), application: request.application, rule };
   const claims = await verifyAttestations(documents, environment, facts);
   const { minor = KUBERNETES_MINOR } = environment;
   // Custom resource definitions in the set describe the other objects in it, as in `check`.

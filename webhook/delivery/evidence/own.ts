@@ -2,6 +2,7 @@
 // Answers questions about the images of this server's own environments, for its own checks and for other servers.
 import { hash } from 'node:crypto';
 import type { StatementFile } from '../../../engine/approvals/index.ts';
+import { isProtected } from '../../../engine/config/delivery.ts';
 import { environmentAnywhere } from '../../../engine/config/environments.ts';
 import type { Situation } from '../../../engine/delivery/situation.ts';
 import { startedSets } from '../../../engine/delivery/timeline/progress.ts';
@@ -59,6 +60,9 @@ export function ownReader({
     const { name } = question;
     const [loaded, situation] = [found(), situationOf(name)];
     const environment = loaded && environmentAnywhere(loaded.project, name);
+    // An environment that requires no record has no sets, so every image is new to it.
+    if (environment !== undefined && !isProtected(environment))
+      return { name, version: '', revoked: [], records: [] };
     if (
       loaded === undefined ||
       environment === undefined ||
