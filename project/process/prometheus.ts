@@ -47,14 +47,19 @@ export async function measure(
 
 const baseOf = (address: string): string | undefined => URL.parse(address)?.href.replace(/\/+$/, '');
 
-/** A variable holds an address and the value of its `Authorization` header. So no Project can have a credential sent anywhere else. */
-function credentialFor(base: string | undefined, env: PrometheusOptions['env']): Record<string, string> {
+/**
+ * A variable holds an address and one header: `NAME: VALUE`, or only the value of `Authorization`. So no Project can have a credential
+ * sent anywhere else.
+ */
+function headersFor(base: string | undefined, env: PrometheusOptions['env']): Record<string, string> {
+  const headers: Record<string, string> = {};
   for (const name of Object.keys(env).sort()) {
-    const [, address = '', authorization] =
-      (name.startsWith(CREDENTIALS) && /^\s*(\S+)\s+(\S.*?)\s*$/.exec(env[name] ?? '')) || [];
-    if (authorization !== undefined && baseOf(address) === base) return { authorization };
+    const [, address = '', header = 'authorization', value] =
+      (name.startsWith(CREDENTIALS) && /^\s*(\S+)\s+(?:([\w-]+):\s+)?(\S.*?)\s*$/.exec(env[name] ?? '')) ||
+      [];
+    if (value !== undefined && baseOf(address) === base) headers[header.toLowerCase()] ??= value;
   }
-  return {};
+  return headers;
 }
 
 async function send(
@@ -69,7 +74,7 @@ async function send(
     const rules = { ...rulesForService(url), plainHttp: false };
     const [host = ''] = rules.privateHosts;
     if (isIP(host) !== 0) checkAddress(host, host, rules);
-    const headers = { accept: 'application/json', ...credentialFor(base, env) };
+    const headers = { accept: 'application/json', ...headersFor(base, env) };
     const request = { method: 'GET', url, headers, maxBytes: MIB, timeoutMs } as const;
     return await exchange(request, { signal, lookup: checkedLookup(host, rules) });
   } catch (cause) {

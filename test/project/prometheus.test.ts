@@ -106,3 +106,17 @@ it('sends a credential only to the address in its variable', async () => {
     undefined,
   ]);
 });
+
+it('sends the header of a tenant beside the credential', async () => {
+  const env = {
+    COUNTERSIGN_PROMETHEUS_TENANT: `${address} X-Scope-OrgID: pay`,
+    COUNTERSIGN_PROMETHEUS_TOKEN: `${address} Bearer a:b`,
+  };
+  let headers: unknown;
+  answer = (response) => {
+    headers = response.req.headers;
+    sending(vector('1'))(response);
+  };
+  await ask({}, { env });
+  expect(headers).toMatchObject({ 'x-scope-orgid': 'pay', authorization: 'Bearer a:b' });
+});
