@@ -130,6 +130,13 @@ function malformedIn(stated: PlainProject): readonly SchemaFault[] {
 export function environmentNamed(project: Pick<Project, 'environments'>, name: string): Environment {
   const found = findEnvironment(project, name);
   if (found !== undefined) return found;
+  const pattern = project.environments.find(
+    (one) => one.name.endsWith('/*') && name.startsWith(one.name.slice(0, -1)),
+  );
+  if (pattern !== undefined)
+    throw new EngineError('ENVIRONMENT_UNKNOWN', `there is no environment ${JSON.stringify(name)}`, {
+      hint: `the * of ${pattern.name} becomes part of a namespace, so use only lower-case letters, digits and "-" for it`,
+    });
   const known = namesOf(project.environments, name);
   throw new EngineError('ENVIRONMENT_UNKNOWN', `there is no environment ${JSON.stringify(name)}`, {
     hint: known === '' ? 'the Project declares no environments' : `the Project declares: ${known}`,

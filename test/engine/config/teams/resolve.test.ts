@@ -453,6 +453,12 @@ describe('review/*', () => {
     expect(thrownBy(() => environmentNamed(project, name))).toMatchObject({ code: 'ENVIRONMENT_UNKNOWN' }),
   );
 
+  it('says why the name of a branch is not an instance', () => {
+    expect(thrownBy(() => environmentNamed(project, 'review/Fix_A'))).toMatchObject({
+      hint: 'the * of review/* becomes part of a namespace, so use only lower-case letters, digits and "-" for it',
+    });
+  });
+
   it('belongs to no team', () => {
     const names = ['review/*', 'pay/review/*', 'pay/live', 'live'];
     expect(names.map((name) => teamOf({ name }))).toEqual([undefined, 'pay', 'pay', undefined]);
