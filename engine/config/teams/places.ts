@@ -20,25 +20,23 @@ export const namesTeam = (text: string): boolean => text.search(TEAM) >= 0;
 export const forTeam = (text: string, team: string): string =>
   text.replace(TEAM, (found) => (found === '$team' ? team : team.toUpperCase().replaceAll('-', '_')));
 
-/** The entries of the main file for all teams. An entry with a team's own name replaces the one with `$team`. */
+/**
+ * The entries of the main file for all teams. An entry with a team's own name replaces the one with `$team`.
+ * @param teams undefined without `include`. `$team` is then ordinary text in a name.
+ */
 export function placesOf(
   file: ProjectFile,
   entries: readonly Environment[],
-  teams: readonly string[],
+  teams: readonly string[] | undefined,
   report: (fault: FileFault) => void,
 ): readonly Place[] {
   const written = new Set(entries.map(({ name }) => name));
   return entries.flatMap((entry, index) => {
     const pointer = `/environments/${index}`;
-    const place = (values: Environment): Place => ({
-      kind: 'main',
-      file,
-      pointer,
-      values: withNamespaces(values),
-    });
-    if (!entry.name.startsWith('$team/')) {
+    const place = (values: Environment): Place => ({ kind: 'main', file, pointer, values });
+    if (teams === undefined || !entry.name.startsWith('$team/')) {
       if (entry.namespaces?.some(namesTeam))
-        report({ file, pointer, message: '$team requires a name such as $team/production' });
+        report({ file, pointer, message: '$team requires "include", and a name such as $team/production' });
       return [place(entry)];
     }
     if (teams.length === 0)
@@ -52,11 +50,4 @@ export function placesOf(
       .filter((team) => !written.has(forTeam(entry.name, team)))
       .map((team) => place(parseJson(forTeam(text, team))));
   });
-}
-
-/** Gives `review/*` the namespaces `review-*`, unless it has others. */
-function withNamespaces(entry: Environment): Environment {
-  const hasOwn = (entry.namespaces ?? entry.namespaceSelector ?? entry.namespacesFrom) !== undefined;
-  if (hasOwn || !/^(?:[a-z0-9][-a-z0-9]*\/)+\*$/.test(entry.name)) return entry;
-  return { ...entry, namespaces: [entry.name.replaceAll('/', '-')] };
 }

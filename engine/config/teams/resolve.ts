@@ -55,7 +55,7 @@ export function resolveProject(
   const name = JSON.stringify(file.source.name);
   const includes = include.map((one) => (typeof one === 'string' ? { files: one } : one));
   const teams = [...new Set(includes.flatMap((one) => one.teams ?? []))];
-  const places = placesOf(file, plain.environments ?? [], teams, report);
+  const places = placesOf(file, plain.environments ?? [], include.length > 0 ? teams : undefined, report);
   const given = places.map(({ values }) => values);
   const floors = minimumsOf(file, minimums, given, report);
   const ofTeams = readTeams(includes, { main: file, reader, filesOf, places, report });

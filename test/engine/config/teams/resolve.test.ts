@@ -65,18 +65,24 @@ environments:
 
   it.each([
     [
-      'environments: [{name: $team/a, tier: other}]',
+      'environments: [{name: $team/a, tier: other}]\ninclude: [teams/*.yaml]',
       '$team stands for the teams of "include": add "teams: [NAME, …]" there',
     ],
     [
       'environments: [{name: a, tier: other, namespaces: [$team]}]',
-      '$team requires a name such as $team/production',
+      '$team requires "include", and a name such as $team/production',
     ],
     ['minimums: [{match: {cluster: ue}}]', 'no environment belongs to cluster "ue"'],
     ['minimums: [{match: {names: [pya/*]}}]', 'no environment fits "pya/*"'],
     ['minimums: [{match: {}, breakGlass: {from: [ann]}}]', 'unknown key "breakGlass"'],
   ])('must not have %s', (text, message) =>
     expect(faultsOf(HEAD + text)).toEqual([`main.yaml:3 ${message}`]),
+  );
+
+  it.each(['review/*', '$team/a'])('keeps the environment %s as it is written without the new keys', (name) =>
+    expect(read(`${HEAD}environments: [{name: ${name}, tier: other}]`).environments).toEqual([
+      { name, tier: 'other' },
+    ]),
   );
 
   it('has no limit on the number of environments', () => {
@@ -434,7 +440,7 @@ describe('the process of an environment', () => {
 
 describe('review/*', () => {
   const project = read(
-    `${HEAD}environments: [{name: review/*, tier: development}, {name: review/main, tier: staging}]`,
+    `${HEAD}environments: [{name: review/*, tier: development, namespaces: [review-*]}, {name: review/main, tier: staging}]`,
   );
 
   it('has an instance for each name, unless an environment has that name itself', () => {
