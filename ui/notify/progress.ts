@@ -34,6 +34,8 @@ export interface Position {
 export interface Queued {
   readonly message: Message;
   readonly queuedMs: number;
+  /** Set if the other recipients have the message: the digests of those who lack it, and when to try them again. */
+  readonly deferred?: { readonly recipients: readonly string[]; readonly untilMs: number };
 }
 
 export interface Progress {

@@ -2,6 +2,7 @@
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { SMTPServer } from 'smtp-server';
+import { at } from '../../../base/json/fields.ts';
 import { parseJson } from '../../../base/json/parse.ts';
 import type { Receiver } from '../../../ui/notify/receivers.ts';
 import { senderOf } from '../../../ui/notify/send/address.ts';
@@ -74,10 +75,10 @@ describe('a notification', () => {
     });
   });
 
-  it('reaches a mail server with a login, and a line break in it adds no header', async () => {
+  it('reaches a mail server with STARTTLS and a login, and a line break in it adds no header', async () => {
     const mails: { user: unknown; to: string[]; source: string }[] = [];
     const server = new SMTPServer({
-      ...{ allowInsecureAuth: true, disableReverseLookup: true, disabledCommands: ['STARTTLS'] },
+      ...{ disableReverseLookup: true, logger: false },
       onAuth: ({ username, password }, _, done) =>
         password === 'p@ss' ? done(null, { user: username }) : done(new Error(`wrong: ${password}`)),
       onRcptTo: ({ address }, _, done) => done(address.startsWith('gone') ? new Error('unknown') : null),
@@ -95,7 +96,7 @@ describe('a notification', () => {
     ]);
     await new Promise<void>((resolve) => server.close(resolve));
     expect(results).toEqual([
-      { why: 'the mail server refused 1 of 2 recipients', kind: 'partly' },
+      { why: 'the mail server refused 1 of 2 recipients', kind: 'partly', deferred: [] },
       { why: 'the mail server answered 535' },
     ]);
     expect(mails.map(({ user, to }) => [user, to])).toEqual([['me', ['a+b@shop.example']]]);
@@ -109,14 +110,25 @@ describe('a notification', () => {
     expect(body[1]?.replaceAll('=\r\n', '')).toBe(LINES.join('\r\n'));
   });
 
+  it('does not reach a mail server whose certificate does not verify, and says so', async () => {
+    const server = new SMTPServer({ secure: true, logger: false }).on('error', () => undefined);
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const port = at(server.server.address(), 'port');
+    const result = await send('email', `smtps://127.0.0.1:${port}?from=a@a.example&to=b@a.example`);
+    await new Promise<void>((resolve) => server.close(resolve));
+    expect(result).toEqual({
+      why: 'the certificate of the mail server does not verify (name a private CA in NODE_EXTRA_CA_CERTS)',
+    });
+  });
+
   it.each([
     ['smtp://mail.example', { host: 'mail.example', port: 587, secure: false, requireTLS: true }],
     ['smtps://mail.example', { host: 'mail.example', port: 465, secure: true, requireTLS: true }],
-    ['smtp://[::1]:80', { host: '::1', port: 80, secure: false, ignoreTLS: true }],
+    ['smtp://[::1]:80', { host: '::1', port: 80, secure: false, requireTLS: false }],
   ])('requires TLS of a mail server unless it is on this machine: %s', (server, connection) => {
     expect(mailSettingsOf(`${server}?from=a@a.example&to=b@a.example&ignoreTLS=true`)?.connection).toEqual({
       ...connection,
-      tls: { rejectUnauthorized: true },
+      tls: { rejectUnauthorized: connection.requireTLS },
     });
   });
 

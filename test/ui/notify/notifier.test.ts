@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { SMTPServer } from 'smtp-server';
 import { at } from '../../../base/json/fields.ts';
 import { parseJson } from '../../../base/json/parse.ts';
 import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
@@ -40,7 +41,7 @@ afterEach(async () => {
 });
 
 /** A server whose environment `production` has these entries of `notify`. Receivers get the records of the last half day. */
-async function serverWith(notify: string, given: Given = {}) {
+async function serverWith(notify: string, given: Given = {}, mail = '') {
   const receiver = await startReceiver();
   opened.push(receiver.close);
   const project = (given.project ?? PROJECT).replace('namespaces: [shop],', `$& notify: [${notify}],`);
@@ -49,6 +50,7 @@ async function serverWith(notify: string, given: Given = {}) {
     COUNTERSIGN_NOTIFY_OPS: `${receiver.url}/ops-token`,
     COUNTERSIGN_NOTIFY_DEAD: `${receiver.url}/dead-token`,
     COUNTERSIGN_NOTIFY_KEY: SECRET,
+    COUNTERSIGN_NOTIFY_MAIL: mail,
   };
   const seen: { nowMs: number; statuses: readonly ReceiverStatus[]; log: unknown[] } = {
     nowMs: NOW.getTime(),
@@ -296,6 +298,33 @@ describe('a failing receiver', () => {
     const { receiver, later } = await serverWith(hook('OPS', 'denied'));
     receiver.answerWith(({ body }) => [body.includes(ONE) ? 400 : 200]);
     expect([await later(0, ...denials()), await later(1_000)]).toEqual([[ONE], [TWO, ONE]]);
+  });
+
+  it('gets a mail again only for the recipient whom it has deferred', async () => {
+    const [mails, full] = [new Array<string>(), new Set(['b@shop.example'])];
+    const server = new SMTPServer({
+      ...{ authOptional: true, disableReverseLookup: true, disabledCommands: ['STARTTLS'] },
+      onRcptTo: ({ address }, _, done) =>
+        done(full.has(address) ? Object.assign(new Error('later'), { responseCode: 451 }) : null),
+      onData: (stream, { envelope }, done) => {
+        mails.push(envelope.rcptTo.map(({ address }) => address).join());
+        stream.on('end', done).resume();
+      },
+    });
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    opened.push(() => new Promise<void>((resolve) => server.close(resolve)));
+    const mail = `smtp://127.0.0.1:${at(server.server.address(), 'port')}?from=cs@shop.example&to=a@shop.example,b@shop.example`;
+    const { seen, later } = await serverWith(
+      '{to: email, url: COUNTERSIGN_NOTIFY_MAIL, when: [denied]}',
+      {},
+      mail,
+    );
+    await later(0, check('1', 0, DENIED));
+    await later(HOUR_MS);
+    expect([mails, seen.statuses[0]?.queued]).toEqual([['a@shop.example'], 1]);
+    full.clear();
+    await later(HOUR_MS);
+    expect([mails, seen.statuses[0]?.queued]).toEqual([['a@shop.example', 'b@shop.example'], 0]);
   });
 
   it('does not delay the others, and a missing variable is reported', async () => {

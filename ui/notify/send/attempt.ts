@@ -8,10 +8,17 @@ export interface Failure {
   /** `message`: the receiver refuses this message, and may accept others. `partly`: some recipients have it. `gone`: it wants no more messages. */
   readonly kind?: 'message' | 'partly' | 'gone' | undefined;
   readonly retryAfterMs?: number | undefined;
+  /** With `partly`: the digests of the recipients who are refused only for now. */
+  readonly deferred?: readonly string[];
 }
 
-/** Sends one message, and resolves with undefined if the receiver has accepted it. Never rejects. */
-export type Send = (message: LinkedMessage, now: Date, signal: AbortSignal) => Promise<Failure | undefined>;
+/** Sends one message, and resolves with undefined if the receiver has accepted it. Never rejects. `only` is an earlier `deferred`. */
+export type Send = (
+  message: LinkedMessage,
+  now: Date,
+  signal: AbortSignal,
+  only?: readonly string[],
+) => Promise<Failure | undefined>;
 
 export const ATTEMPT_MS = 15_000;
 

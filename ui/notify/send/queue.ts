@@ -50,7 +50,12 @@ export function openQueue({
 
   async function attempt(sender: Send, first: Queued): Promise<void> {
     const { path, ...message } = first.message;
-    const failure = await sender({ ...message, url: origin && origin + path }, now(), signal);
+    const failure = await sender(
+      { ...message, url: origin && origin + path },
+      now(),
+      signal,
+      first.deferred?.recipients,
+    );
     if (signal.aborted && failure !== undefined) return;
     const nowMs = now().getTime();
     failures = failure === undefined || failure.kind === 'partly' ? 0 : failures + 1;
@@ -67,10 +72,8 @@ export function openQueue({
     if (fault !== held.current().fault) await held.update((before) => ({ ...before, fault }));
     if (typeof send === 'string' || isGone) return dropOld();
     while (held.isHeld() && !signal.aborted) {
-      const {
-        queue: [first],
-        notBeforeMs = 0,
-      } = held.current();
+      const { queue, notBeforeMs = 0 } = held.current();
+      const first = queue.find(({ deferred }) => (deferred?.untilMs ?? 0) <= now().getTime());
       if (first === undefined || now().getTime() < Math.max(nextMs, notBeforeMs)) return;
       await attempt(send, first);
     }
@@ -85,10 +88,12 @@ function afterAttempt(
 ): Progress {
   const others = before.queue.filter((one) => one !== tried);
   const isSent = failure === undefined || failure.kind === 'partly';
+  const deferred = { recipients: failure?.deferred ?? [], untilMs: nowMs + PAUSE_MS.most };
+  const rest = deferred.recipients.length === 0 ? [] : [{ ...tried, deferred }];
   return {
     ...before,
     // A message that is refused for its content goes to the end, so that it does not hold up the others.
-    queue: isSent ? others : failure.kind === 'message' ? [...others, tried] : before.queue,
+    queue: isSent ? [...others, ...rest] : failure.kind === 'message' ? [...others, tried] : before.queue,
     failure: failure?.why,
     notBeforeMs: failure?.retryAfterMs === undefined ? undefined : nowMs + failure.retryAfterMs,
   };
