@@ -108,13 +108,14 @@ describe('the figures', () => {
       ...[startIn(one, 6, { how: 'rolled-back' }), startIn(one, 5.9, { how: 'rolled-back' })],
       startIn(checkIn('pay/production', '3', 5), 5, { how: 'adopted' }),
       ...[driftIn('pay/production', 3), driftIn('pay/production', 3, 2), Buffer.from(snapshot.join(''))],
+      ...[driftIn('pay/production', 3 - 1 / HOUR), driftIn('pay/production', 1)],
     ]);
     expect(await totalOf(site)).toEqual({
       ...ZERO,
       changes: 3,
       rollbacks: 1,
       rollbackShare: 1 / 3,
-      drift: 1,
+      drift: 2,
     });
   });
 

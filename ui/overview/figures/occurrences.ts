@@ -31,6 +31,9 @@ export interface Surroundings {
   approvedAt(id: string): number | undefined;
 }
 
+/** Each replica dates a drift by the moment at which it has noticed it. */
+const SAME_DRIFT_MS = 60_000;
+
 const keyOf = (...parts: readonly (string | number | undefined)[]): string => parts.join('\n');
 
 /** Everything that happened, given the milestones in the order of their times. */
@@ -52,23 +55,26 @@ export function occurrencesOf(milestones: readonly Milestone[], around: Surround
     },
   );
   // Each replica states a drift, and a break-glass lets many writes in.
-  const others = new Map<string, Occurrence>();
+  const others: Occurrence[] = [];
+  const counted = new Map<string, number>();
   for (const one of milestones) {
     if (one.kind !== 'drift' && one.kind !== 'break-glass') continue;
     const { environment, at } = one;
     const [key, team, count] =
       one.kind === 'drift'
         ? ([
-            keyOf(environment, one.object, at),
+            keyOf(environment, one.object),
             bySet.get(keyOf(environment, one.set))?.[0]?.team ??
               (splitObjectId(one.object).namespace || undefined),
             'drift',
           ] as const)
         : ([keyOf(environment, one.id, one.team), one.team, 'breakGlass'] as const);
-    if (!others.has(key))
-      others.set(key, { environment, at, team: teamOf({ name: environment }) ?? team, counts: [count] });
+    const before = counted.get(key);
+    if (before !== undefined && (one.kind === 'break-glass' || at - before < SAME_DRIFT_MS)) continue;
+    counted.set(key, at);
+    others.push({ environment, at, team: teamOf({ name: environment }) ?? team, counts: [count] });
   }
-  return [...changes, ...others.values()];
+  return [...changes, ...others];
 }
 
 /**
