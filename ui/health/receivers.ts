@@ -8,6 +8,8 @@ import { checkBuilder } from './input.ts';
 const NEXT =
   'Check the receiver, and that no NetworkPolicy or proxy blocks it. After a change of its variable, or HTTP 410, restart the server.';
 
+export const receiverPart = (variable: string): string => `Notifications (${variable})`;
+
 /** One check for each failing receiver, or one for all if none fails. */
 export function receiverChecks(statuses: readonly ReceiverStatus[]): readonly HealthCheck[] {
   const failing = statuses.filter(({ failure }) => failure !== undefined);
@@ -16,7 +18,7 @@ export function receiverChecks(statuses: readonly ReceiverStatus[]): readonly He
       checkBuilder('Notifications')('good', `No failure is known of ${plural(statuses.length, 'receiver')}.`),
     ];
   return failing.map(({ name, failure, queued }) =>
-    checkBuilder(`Notifications (${name})`)(
+    checkBuilder(receiverPart(name))(
       'warning',
       `Messages do not arrive: ${failure}. ${plural(queued, 'message')} ${queued === 1 ? 'waits' : 'wait'}.`,
       NEXT,

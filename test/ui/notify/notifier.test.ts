@@ -7,6 +7,7 @@ import { DAY_MS, HOUR_MS } from '../../../base/units.ts';
 import { driftStatement } from '../../../engine/delivery/timeline/statements.ts';
 import { openNotifier } from '../../../ui/notify/index.ts';
 import { storedStatuses } from '../../../ui/notify/status.ts';
+import { openOverviews } from '../../../ui/overview/index.ts';
 import type { ApprovalState, Site } from '../../../ui/site/index.ts';
 import { readSummary } from '../../../ui/status.ts';
 import type { ReceiverStatus } from '../../../webhook/observability/receivers.ts';
@@ -201,6 +202,16 @@ describe('the stages of changes', () => {
     ]);
     expect(await later(120_000, ...both(61))).toEqual(titles);
   });
+
+  it('count the denials of pods with generated names as equal', async () => {
+    const { later } = await serverWith(hook('OPS', 'denied'));
+    const pods = ['web-x7k2p', 'web-9qzbm', 'web-admin'].map((name) =>
+      admission('2', 0, { ...DENIED, environment: 'production', object: `/Pod/shop/${name}` }),
+    );
+    expect(await later(0, ...pods)).toEqual(
+      ['web-x7k2p', 'web-admin'].map((name) => `production: the webhook denied Pod shop/${name}`),
+    );
+  });
 });
 
 describe('drift and attention', () => {
@@ -286,6 +297,20 @@ describe('a failing receiver', () => {
         message,
       })),
     );
+  });
+
+  it('is named to the visitors of its environments, and to no others', async () => {
+    const { world } = await serverWith(hook('OPS', 'denied'));
+    const storedReceivers = async () => [{ ...status, failure: 'it answered HTTP 500', queued: 1 }];
+    const overviews = openOverviews({ ...world.site, storedReceivers });
+    const shownIn = async (name: string) =>
+      (await overviews.overview({ scope: [name], isAdministrator: false, now: NOW })).attention
+        .map(({ text }) => text)
+        .filter((text) => text.startsWith('Notifications'));
+    expect([await shownIn('production'), await shownIn('dev')]).toEqual([
+      ['Notifications (COUNTERSIGN_NOTIFY_OPS): This part needs a look.'],
+      [],
+    ]);
   });
 
   it('gets nothing more after 410', async () => {

@@ -16,6 +16,8 @@ const REPORTED: Readonly<Record<string, Stage>> = {
   extra: 'applied',
 };
 const BEFORE_RELEASE: readonly Stage[] = ['waiting', 'approved', 'rejected'];
+/** The end of a name that differs with each attempt: five characters for `generateName`, and the minute for the Job of a CronJob. */
+const GENERATED = /(?:-\d{8})?(?:-[bcdfghjklmnpqrstvwxz24-9]{5})?$/;
 
 export async function readRecord(pass: Pass, record: IndexedRecord, environment: string): Promise<void> {
   if (record.phase === 'check') return readCheck(pass, record);
@@ -64,7 +66,7 @@ function readDenial(pass: Pass, record: IndexedRecord, environment: string): voi
       title: `${environment}: the webhook denied ${object === undefined ? 'a request' : objectText(object)}`,
       path: ADDRESSES.decision(id),
     },
-    ['admission', environment, object, requester, failed],
+    ['admission', environment, object?.replace(GENERATED, ''), requester, failed],
   );
 }
 

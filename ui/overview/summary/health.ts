@@ -12,8 +12,8 @@ import { plural } from '../../../reports/html/parts/index.ts';
 import type { Health, HealthState } from '../../../reports/summary/summary.ts';
 import { USUAL_LAG } from '../../changes/index.ts';
 import { PROTECTION_PART } from '../../health/protection.ts';
-import { receiverChecks } from '../../health/receivers.ts';
-import type { HealthCheck, IndexedRecord, RecordIndex, Site } from '../../site/index.ts';
+import { receiverChecks, receiverPart } from '../../health/receivers.ts';
+import { type HealthCheck, type IndexedRecord, type RecordIndex, type Site, sees } from '../../site/index.ts';
 import type { OverviewOptions } from './options.ts';
 
 /** The worst first. */
@@ -64,7 +64,19 @@ export async function overviewHealthOf(
     ...(await ofCoverage(site, options)),
     ...(await ofProject(site, options)),
   ];
-  return { state: worstOf(checks), checks: options.isAdministrator ? checks : withoutDetails(checks) };
+  const shown = options.isAdministrator ? checks : withoutDetails(withOwnReceivers(site, options, checks));
+  return { state: worstOf(shown), checks: shown };
+}
+
+/** A failing receiver concerns only the environments that list it. */
+function withOwnReceivers(
+  { found }: Site,
+  { scope }: OverviewOptions,
+  checks: readonly HealthCheck[],
+): readonly HealthCheck[] {
+  const visible = found()?.project.environments.filter(({ name }) => sees(scope, name)) ?? [];
+  const own = new Set(visible.flatMap(({ notify = [] }) => notify.map(({ url }) => receiverPart(url))));
+  return checks.filter(({ part }) => !part.startsWith('Notifications (') || own.has(part));
 }
 
 /** Makes live pages reload when a part changes its state. A failing webhook may write no record, so nothing else would announce it. */
@@ -198,7 +210,6 @@ const PLAIN: Readonly<Record<HealthState, string>> = {
 const PARTS = [
   [new RegExp(`^${PROTECTION_PART}$`), PROTECTION_PART],
   [/^Project$/, 'Project'],
-  [/^Notifications/, 'Notifications'],
   [/ledger|disk|checkpoint/i, 'Ledger'],
   [/certificate|authority|\bCA\b/i, 'Certificates'],
 ] as const;
@@ -207,7 +218,9 @@ const PARTS = [
 const plainPart = ({ part, state }: HealthCheck): string =>
   part === COVERAGE_PART || (part === 'Coverage' && state === 'warning')
     ? COVERAGE_PART
-    : (PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook');
+    : part.startsWith('Notifications')
+      ? part
+      : (PARTS.find(([pattern]) => pattern.test(part))?.[1] ?? 'Webhook');
 
 const withoutDetails = (checks: readonly HealthCheck[]): readonly HealthCheck[] =>
   [...Map.groupBy(checks, plainPart)].map(([part, own]) => {
