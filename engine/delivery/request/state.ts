@@ -12,6 +12,7 @@ import { awaitedOf, freezeObstacle, notBeforeOf, type Obstacle } from '../../pro
 import type { ApprovedSet } from '../bundle/set.ts';
 import { stoppingFreezes } from '../timeline/frozen.ts';
 import { endOfSet, isInForce } from '../timeline/timeline.ts';
+import { lostPromotion } from '../timeline/validity.ts';
 import { haveFreezesChanged, heldMsOf, newFreezes, soakNews } from './process.ts';
 import type { RequestedChange, RequestFacts } from './request.ts';
 import { countedNow, givenNow, isOpenRole, lackingOf, liftsKey, progressOf } from './roles.ts';
@@ -65,7 +66,10 @@ function afterAllow(change: RequestedChange, facts: RequestFacts): StateAndNote 
   if (rejected !== undefined) return rejected;
   if (Date.parse(bundle?.startBy ?? '') <= now.getTime())
     return ['expired', `it was not applied in time; ${RENEW}`];
-  if (bundle?.startRefusal !== undefined) return ['expired', `${bundle.startRefusal.message}; ${RENEW}`];
+  const late =
+    bundle?.startRefusal ??
+    (bundle?.restsOn && lostPromotion(bundle, facts.evidence([], change.application)));
+  if (late !== undefined) return ['expired', `${late.message}; ${RENEW}`];
   const isFrozenOut =
     bundle && newFreezes(change, facts).length > 0 && stoppingFreezes(bundle, facts).length > 0;
   return isFrozenOut ? afterFreeze(change, facts) : ['released', 'it may be applied'];

@@ -5,6 +5,7 @@
 import { SKEW_MS } from '../../../base/clock.ts';
 import { durationMs } from '../../config/delivery.ts';
 import { fitsAny } from '../../config/names.ts';
+import type { PromotionEvidence } from '../../process/facts.ts';
 import type { ApprovedSet, Order, Refusal } from '../bundle/set.ts';
 import { splitObjectId } from '../ids.ts';
 import { minuteOf, type Situation, shortSetDigest } from '../situation.ts';
@@ -116,16 +117,27 @@ function promotionFault(
 ): Refusal | undefined {
   if (restsOn.length === 0) return undefined;
   if (earlier === undefined) return { message: 'the revocations of the earlier environments are unknown' };
-  const { revoked } = earlier.known(environment);
-  const lost = restsOn.find((one) =>
-    revoked.some(({ environment: name, digest }) => digest === one.digest && name === one.environment),
+  const restsOnEarlier = restsOn.some((one) => one.environment !== environment.name);
+  return (
+    lostPromotion({ restsOn }, earlier.known(environment)) ??
+    (restsOnEarlier ? earlier.stale(environment) : undefined)
   );
-  if (lost !== undefined)
-    return {
+}
+
+/** The refusal of a set whose promotion rests on a revoked one. */
+export function lostPromotion(
+  { restsOn = [] }: Pick<ApprovedSet, 'restsOn'>,
+  { revoked }: Pick<PromotionEvidence, 'revoked'>,
+): Refusal | undefined {
+  const lost = restsOn.find((one) =>
+    revoked.some(({ environment, digest }) => digest === one.digest && environment === one.environment),
+  );
+  return (
+    lost && {
       message: `its promotion rests on a set that was revoked in ${JSON.stringify(lost.environment)}`,
       remedy: 'let a version pass the earlier environments again, and deploy that one',
-    };
-  return restsOn.some((one) => one.environment !== environment.name) ? earlier.stale(environment) : undefined;
+    }
+  );
 }
 
 /** A set with a newer record, and when it came into force. */

@@ -133,6 +133,28 @@ describe('a change in a freeze', () => {
   });
 });
 
+it('a released change expires when a set that its soak rests on is revoked', () => {
+  const { deniedBy: _, ...change } = checkedIn([]);
+  const restsOn = [{ environment: 'staging', digest: 'b'.repeat(64) }];
+  const bundle = {
+    ...{ id: change.decision, digest: SET, record: 'r', environment: 'production', time: iso(1), restsOn },
+    ...{ objects: new Map(), deletes: new Set<string>(), images: new Set<string>(), approvers: [] },
+  };
+  const statusWith = (revoked: typeof restsOn) =>
+    statusOf(change, {
+      ...factsOn(2, [change], []),
+      sets: [bundle],
+      evidence: () => ({ applied: [], revoked }),
+    });
+  expect([statusWith([]), statusWith(restsOn)]).toMatchObject([
+    { state: 'released' },
+    {
+      state: 'expired',
+      note: 'its promotion rests on a set that was revoked in "staging"; run the same deploy again',
+    },
+  ]);
+});
+
 it('a soak that ends in a freeze passes after that freeze, and an unknown end gives no time', () => {
   const soak = { rule: 'process.soak', notBefore: iso(3) };
   expect([
