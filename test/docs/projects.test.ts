@@ -11,6 +11,7 @@ import { openYamlReader } from '../../engine/toolchain/yaml.ts';
 import { policyBundleSettings } from '../../library/policies.ts';
 import { findInstallation } from '../../project/installation.ts';
 import { prepare } from '../../project/policies/prepare.ts';
+import { surroundingsOf } from '../../project/surroundings.ts';
 import { worldOf } from '../cli/world.ts';
 
 const installation = findInstallation();
@@ -47,7 +48,9 @@ describe('the Projects of the manual', () => {
   });
 
   it.each(BLOCKS)('load: %s', async (name, text) => {
-    const project = readProject({ name, bytes: Buffer.from(projectText(name, text)) }, reader);
+    // The files of teams are the reader's.
+    const surroundings = { ...surroundingsOf(name, reader), filesOf: () => [] };
+    const project = readProject({ name, bytes: Buffer.from(projectText(name, text)) }, reader, surroundings);
     // The folders of own policies are the reader's, so only environments that rely on them alone are left out.
     const loadable = project.environments.filter(
       ({ packs }) => packs !== undefined || project.policies.length === 0,
