@@ -2,9 +2,16 @@
 // Writes the record of a released change with its objects and approvals, and makes the command that verifies it offline.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { orUndefined } from '../../base/error.ts';
 import { shellWord } from '../../base/escape/shell.ts';
 import { ignoreInGit } from '../../base/files/gitignore.ts';
-import { type ChangeFiles, changeFilesOf, OBJECTS_FILE } from '../../engine/delivery/bundle/files.ts';
+import {
+  type ChangeFiles,
+  changeFilesOf,
+  OBJECTS_FILE,
+  RECORD_FILE,
+} from '../../engine/delivery/bundle/files.ts';
+import { claimedRecord } from '../../engine/delivery/bundle/record.ts';
 import { idOf } from '../../engine/delivery/request/state.ts';
 import { writeChange } from '../../project/changes/write.ts';
 import { PROJECT_FILE } from '../../project/project.ts';
@@ -27,21 +34,29 @@ export const projectFlag = ({ args }: Pick<Deployment, 'args'>): readonly string
   args.list('project').flatMap((file) => ['--project', file]);
 
 /** Writes to `--bundle`, or else into a folder beside the Project that Git ignores. */
-export function keepRecord(change: Change, { args, found }: Deployment): KeptRecord {
+export function keepRecord(change: Change, { args, found, environment }: Deployment): KeptRecord {
   const { listing, objects, record } = change.content;
   const statements = change.view.statements.map((text) => Buffer.from(text, 'base64'));
   const files = new Map(
     changeFilesOf({ listing, documents: [], record: Buffer.from(`${JSON.stringify(record)}\n`), statements }),
   );
   files.set(OBJECTS_FILE, Buffer.from(objects));
-  const path =
-    args.text('bundle') ?? relative('.', join(found.directory, '.countersign', 'deployed', idOf(change)));
+  const usual = relative('.', join(found.directory, '.countersign', 'deployed', idOf(change)));
+  const path = args.text('bundle') ?? ownFolder(usual, environment.name);
   if (!args.has('bundle')) {
     mkdirSync(dirname(path), { recursive: true });
     ignoreInGit(dirname(path), ['*']);
   }
   writeChange(path, files);
   return { path, files };
+}
+
+/** The same objects have the same id in each environment, and the record of one must not replace that of another. */
+export function ownFolder(usual: string, environment: string): string {
+  const earlier = orUndefined(() => claimedRecord(readFileSync(join(usual, RECORD_FILE)))?.environment);
+  return (earlier ?? environment) === environment
+    ? usual
+    : `${usual}-${encodeURIComponent(environment).replace('*', '%2A')}`;
 }
 
 /**

@@ -8,11 +8,23 @@ import { applicationOf } from '../../../cli/deploy/flags.ts';
 import { refuseTwin } from '../../../cli/deploy/helm/twin.ts';
 import { linksOf } from '../../../cli/deploy/links.ts';
 import { inApplyOrder, withEncodedSecrets, withLiveValues } from '../../../cli/deploy/objects.ts';
+import { ownFolder } from '../../../cli/deploy/record.ts';
 import { refuseOtherDeletes } from '../../../cli/deploy/remove.ts';
 
 const SECRET = '/Secret/shop/mail';
 const secret = (fields: object) =>
   new Map([[SECRET, Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', ...fields }))]]);
+
+describe('the folder of a deployed change', () => {
+  it('is another one if the same id holds the record of another environment', () => {
+    const taken = `${import.meta.dirname}/../../released/format-2/change`;
+    expect([
+      ownFolder(taken, 'production'),
+      ownFolder(taken, 'pay/review/*'),
+      ownFolder('free', 'staging'),
+    ]).toEqual([taken, `${taken}-pay%2Freview%2F%2A`, 'free']);
+  });
+});
 
 describe('the command line of deploy', () => {
   it.each([
