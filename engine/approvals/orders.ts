@@ -4,9 +4,9 @@
 // admission.
 
 import { type ApprovalRule, DEFAULT_REINSTATE_QUORUM, type Person } from '../config/people.ts';
+import type { Liftable } from '../config/process.ts';
 import { type Environment, startSeconds } from '../config/project.ts';
 import type { Order } from '../delivery/bundle/set.ts';
-import { requiredRules } from './lifts.ts';
 import { assignRoles } from './roles.ts';
 import { type AnySignedStatement, revocationTimes, type SignedOf } from './signed.ts';
 import { isSignerAmong, type Signer, underOneName } from './signers.ts';
@@ -45,10 +45,22 @@ const endOf = ({ statement: { predicate } }: Reinstatement | SignedOf<'rollback'
   Math.min(Date.parse(predicate.until), Date.parse(predicate.time) + mostMs);
 
 /** The rules for who must sign a reinstatement: the environment's `reinstate`, or else its approval rules. Without any, nobody can sign. */
-export function reinstateRules({ reinstate, approvals: all }: Environment): readonly ApprovalRule[] {
-  const approvals = requiredRules(all);
+export function reinstateRules({
+  reinstate,
+  approvals: all = [],
+  promotion,
+  freezes = [],
+}: Environment): readonly ApprovalRule[] {
   if (reinstate !== undefined)
     return [{ role: 'reinstate', count: reinstate.quorum ?? DEFAULT_REINSTATE_QUORUM, from: reinstate.from }];
+  // A reinstated set starts in a freeze and without a promotion, so a role that lifts each of them must sign too.
+  const passed: readonly Liftable[] = [
+    ...(promotion ? ['promotion' as const] : []),
+    ...(freezes.length > 0 ? ['freezes' as const] : []),
+  ];
+  const lifters = passed.map((what) => all.find(({ lifts }) => lifts?.includes(what)));
+  if (lifters.includes(undefined)) return [];
+  const approvals = all.filter((rule) => rule.lifts === undefined || lifters.includes(rule));
   if (approvals.length > 1) return approvals;
   // A rule of one approval involves two people: requester and approver. A reinstatement has no requester, so it needs two signers.
   return approvals.map((rule) => ({ ...rule, count: Math.max(rule.count, DEFAULT_REINSTATE_QUORUM) }));

@@ -561,9 +561,19 @@ describe('a role with lifts', () => {
     expect(chosen.heading).toEqual({ revision: 'approved' });
   });
 
-  it('does not sign reinstatements', () => {
+  it('signs reinstatements only where these would pass a freeze or a promotion', () => {
     const environment = { name: 'production', tier: 'production', approvals: [RELEASE, REVIEW] } as const;
-    expect(reinstateRules(environment)).toEqual([{ ...REVIEW, count: 2 }]);
+    const promoting = { ...environment, promotion: { from: ['staging'] } };
+    const frozen = {
+      ...environment,
+      approvals: [REVIEW],
+      freezes: [{ reason: 'incident', start: '2027-01-01' }],
+    };
+    expect([environment, promoting, frozen].map(reinstateRules)).toEqual([
+      [{ ...REVIEW, count: 2 }],
+      [RELEASE, REVIEW],
+      [],
+    ]);
   });
 });
 
