@@ -24,6 +24,9 @@ function keyAt(lines: readonly string[], index: number): SshKey {
   return keys[index];
 }
 
+/** For each environment, in their order: its entry and its minimums in the main file. */
+export type GivenRoles = readonly (readonly Partial<Environment>[])[];
+
 /** The people and groups that an environment gives a role. */
 export const namedIn = ({
   approvals = [],
@@ -39,7 +42,10 @@ export const namedIn = ({
 function holdersIn(
   { waivers }: RoleSettings,
   environment: Environment,
-  anywhere: ReadonlySet<string>,
+  {
+    anywhere,
+    given,
+  }: { readonly anywhere: ReadonlySet<string>; readonly given: readonly Partial<Environment>[] },
 ): readonly (readonly [KeyUse, readonly string[]])[] {
   const { approvals = [], breakGlass, reinstate, deployers } = environment;
   const approvers = approvals.flatMap(({ from }) => from);
@@ -50,7 +56,7 @@ function holdersIn(
     ['approval', [...approvers, ...(reinstate?.from ?? [])]],
     ['waiver', granting ? [...granting, ...peopleAmong(deployers)] : []],
     ['break-glass', breakGlass?.from ?? []],
-    ['lock', approvers],
+    ['lock', given.flatMap((one) => one.approvals ?? []).flatMap(({ from }) => from)],
   ];
 }
 
@@ -63,13 +69,10 @@ interface Role {
 const USES: readonly KeyUse[] = ['approval', 'waiver', 'break-glass', 'lock'];
 
 /** Returns a function that gives a person's roles. It looks them up by the person's names, so a team's people cost nothing elsewhere. */
-function rolesIn(
-  project: RoleSettings,
-  given: readonly Partial<Environment>[],
-): (person: Person) => readonly Role[] {
-  const anywhere = new Set(given.flatMap(namedIn));
+function rolesIn(project: RoleSettings, given: GivenRoles): (person: Person) => readonly Role[] {
+  const anywhere = new Set(given.flat().flatMap(namedIn));
   const grants = project.environments.flatMap((environment, place) =>
-    holdersIn(project, environment, anywhere).flatMap(([use, from]) =>
+    holdersIn(project, environment, { anywhere, given: given[place] ?? [] }).flatMap(([use, from]) =>
       from.map((who) => ({ who, use, place })),
     ),
   );
@@ -104,12 +107,9 @@ function entriesOf(person: Person, keys: readonly SshKey[], roles: readonly Role
 
 /**
  * Adds what `people[].ssh` stands for to `trust.keys` and `people[].keys`, and drops the comments of the keys. Call `sshFaults` first.
- * @param given the roles that the main file gives. A role in a team's file takes nobody's say about waivers away from other teams.
+ * A role in a team's file gives no say about release locks, and takes nobody's say about waivers away from other teams.
  */
-export function withSshKeys<P extends RoleSettings>(
-  project: P,
-  given: readonly Partial<Environment>[] = project.environments,
-): P {
+export function withSshKeys<P extends RoleSettings>(project: P, given: GivenRoles): P {
   const { people = [], trust = {} } = project;
   if (people.every(({ ssh }) => ssh === undefined)) return project;
   const rolesOf = rolesIn(project, given);

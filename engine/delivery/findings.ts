@@ -72,27 +72,20 @@ export const rollbackWarning = (set: ApprovedSet, from: string): DeliveryFinding
   controls: [],
 });
 
-const SET_REQUIRE = 'not checked here: set "require: [policy, record]" in the Project';
-
 /** The warning for an environment whose approvals count only in the pipeline. */
 export const UNCHECKED_APPROVALS: DeliveryFinding = {
   rule: 'delivery.unchecked',
   result: 'warn',
-  message: `approvals are ${SET_REQUIRE}`,
+  message: 'approvals are not checked here: set "require: [policy, record]" in the Project',
   severity: 'medium',
   controls: [],
 };
 
-/** The warning for an environment without `require`, if it has approvals or a promotion. */
-export function uncheckedWarning({
-  require,
-  approvals,
-  promotion,
-}: Environment): DeliveryFinding | undefined {
-  if (require !== undefined) return undefined;
-  if (approvals?.length === 0 || requiredRules(approvals).length > 0) return UNCHECKED_APPROVALS;
-  return promotion && { ...UNCHECKED_APPROVALS, message: `the promotion is ${SET_REQUIRE}` };
-}
+/** The warning for an environment without `require`, if it requires approvals. */
+export const uncheckedWarning = ({ require, approvals }: Environment): DeliveryFinding | undefined =>
+  require === undefined && (approvals?.length === 0 || requiredRules(approvals).length > 0)
+    ? UNCHECKED_APPROVALS
+    : undefined;
 
 /** A record has room for this many differences, and an admission response shows fewer. */
 const MOST_DIFFERENCES = 100;

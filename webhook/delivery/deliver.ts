@@ -30,7 +30,7 @@ export interface DeliveryCheckContext extends WriteCheckContext {
   readonly place: (namespace: string | undefined) => Promise<Placement | undefined>;
 }
 
-/** The warning for an environment that has `approvals` or `promotion` but no `require`, so that admissions check neither. */
+/** The warning for an environment that has `approvals` but no `require`, so that admissions do not check the approvals. */
 export function uncheckedApprovalsWarning(environment: Environment | undefined): DeliveryCheck | undefined {
   const warning = environment && uncheckedWarning(environment);
   return warning && { delivery: { findings: [warning] } };

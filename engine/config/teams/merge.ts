@@ -19,7 +19,9 @@ import { bringsRules, mergeRules, strictestOf } from './rules.ts';
 
 /** The environment that its layers stand for. Weaker values are reported, and the result is then of no use. */
 export function mergeLayers(merge: Merge): Environment {
-  if (merge.layers.length === 1) return { ...merge.main, ...mergePromotion(merge) };
+  const { main } = merge;
+  if (merge.layers.length === 1)
+    return { ...main, ...(impliesRecord(main) && requirementsOf(merge)), ...mergePromotion(merge) };
   const freezes = addedUp(
     merge,
     '/freezes',
@@ -31,7 +33,7 @@ export function mergeLayers(merge: Merge): Environment {
     itemsOf(merge, '/notify', (values) => values.notify),
   );
   return {
-    ...merge.main,
+    ...main,
     ...inputsOf(merge),
     ...requirementsOf(merge),
     ...mergeRules(merge),
@@ -57,12 +59,23 @@ function inputsOf(merge: Merge): Partial<Environment> {
   return Object.fromEntries(entries);
 }
 
+/** Only a record carries a promotion to the webhook. So a layer with one requires records, unless it writes `require` itself. */
+const impliesRecord = ({ promotion, require }: Layer['values']): boolean =>
+  promotion !== undefined && require === undefined;
+
 function requirementsOf(merge: Merge): Pick<Environment, 'require' | 'enforceRecord'> {
   const listed = itemsOf(merge, '/require', (values) => values.require);
   const main = merge.layers.find(({ kind }) => kind === 'main');
-  if (listed.length === 0 || main === undefined) return {};
+  const implied = merge.layers
+    .filter(({ values }) => impliesRecord(values))
+    .map((layer) => ({ value: 'record', layer, path: '/promotion' }) as const);
+  if (listed.length + implied.length === 0 || main === undefined) return {};
   const standard = { value: 'policy', layer: main, path: '', isDefault: true } as const;
-  const require = addedUp(merge, '/require', [...listed, ...(merge.main.require ? [] : [standard])]);
+  const require = addedUp(merge, '/require', [
+    ...listed,
+    ...(merge.main.require ? [] : [standard]),
+    ...implied,
+  ]);
   return { require };
 }
 
@@ -127,7 +140,7 @@ function orderedOf(merge: Merge): Partial<Environment> {
     return { key, setting: strictest(merge, key, all, rank) };
   });
   const ofRecords = withDefaults(merge, 'enforceRecord', 'deny' as const, ({ values }) =>
-    isProtected(values) ? '/require' : undefined,
+    isProtected(values) ? '/require' : impliesRecord(values) ? '/promotion' : undefined,
   );
   refuseAccepted(merge);
   return Object.fromEntries(

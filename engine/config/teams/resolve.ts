@@ -9,6 +9,7 @@ import { type FileFault, type Origin, type ProjectFile, refuseFaults } from '../
 import { membersOf, providerGroups } from '../people.ts';
 import type { Environment } from '../sections.ts';
 import type { Project } from '../shape.ts';
+import type { GivenRoles } from '../ssh.ts';
 import { type Layer, type Merge, type MergeContext, originOf } from './layer.ts';
 import { mergeLayers } from './merge.ts';
 import { type Minimum, minimumsOf } from './minimums.ts';
@@ -37,8 +38,7 @@ export interface ResolvedProject {
   readonly stated: PlainProject;
   /** The names of the teams' files. Undefined without `include` and `minimums`. */
   readonly teamFiles: readonly string[] | undefined;
-  /** The entries and minimums of the main file, for each environment. */
-  readonly given: readonly Partial<Environment>[];
+  readonly given: GivenRoles;
   /** Where the value at a pointer into `stated` is written. */
   readonly originOf: (pointer: string) => Origin;
 }
@@ -60,8 +60,8 @@ export function resolveProject(
   const floors = minimumsOf(file, minimums, given, report);
   const ofTeams = readTeams(includes, { main: file, reader, filesOf, places, report });
   const mainLayers = (place: Place): readonly Layer[] => [...(floors.get(place.values) ?? []), place];
-  const ofMain = places.flatMap(mainLayers).map(({ values }) => values);
-  const gainsOf = waiverFaults(plain, ofMain);
+  const ofMain = places.map((place) => mainLayers(place).map(({ values }) => values));
+  const gainsOf = waiverFaults(plain, ofMain.flat());
   for (const place of places) {
     const team = ofTeams.layers.get(place.values.name);
     if (team !== undefined) faults.push(...gainsOf(team, mainLayers(place)));

@@ -238,20 +238,13 @@ describe.each<Partial<Environment>>([{ require: ['policy'] }, { enforceRecord: '
 );
 
 describe('an environment without require', () => {
-  it('warns that admissions do not check its promotion, but not of roles that only lift', () => {
-    const bare = { name: 'production', tier: 'production' } as const;
-    const approvals = [{ role: 'release', count: 1, from: ['managers'], lifts: ['freezes'] }] as const;
-    const promotion = { from: ['staging'] };
+  it('warns that admissions do not check its approvals, but not of roles that only lift', () => {
+    const role = { role: 'release', count: 1, from: ['managers'] };
     const all: readonly Environment[] = [
-      { ...bare, promotion },
-      { ...bare, approvals },
-      { ...bare, promotion, require: ['policy'] },
+      { name: 'production', tier: 'production', approvals: [role] },
+      { name: 'production', tier: 'production', approvals: [{ ...role, lifts: ['freezes'] }] },
     ];
-    expect(all.map((one) => uncheckedWarning(one)?.message)).toEqual([
-      'the promotion is not checked here: set "require: [policy, record]" in the Project',
-      undefined,
-      undefined,
-    ]);
+    expect(all.map((one) => uncheckedWarning(one)?.rule)).toEqual(['delivery.unchecked', undefined]);
   });
 });
 

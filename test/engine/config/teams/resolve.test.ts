@@ -165,7 +165,20 @@ describe('a team', () => {
     const main = `${mainOf().replace('{name: eve}', `{name: eve, ssh: ["${key}"]}`)}waivers: {from: [eve]}`;
     expect(read(main, payOf(role('count: 1, from: [eve]'))).trust?.keys).toMatchObject([
       { uses: ['waiver'], environments: ['pay/staging', 'pay-eu/staging', 'pay-eu/production'] },
-      { uses: ['approval', 'waiver', 'lock'], environments: ['pay/production'] },
+      { uses: ['approval', 'waiver'], environments: ['pay/production'] },
+    ]);
+  });
+
+  it('gives nobody a say about release locks', () => {
+    const key = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIKXnwAJEN0PFg2dYx9HNjd79n88gYdqg76rGg/uZlmBX';
+    const keysOf = (minimums: readonly string[]) =>
+      read(
+        mainOf(minimums).replace('{name: eve}', `{name: eve, ssh: ["${key}"]}`),
+        payOf(role('count: 1, from: [eve]')),
+      ).trust?.keys;
+    expect([keysOf([]), keysOf([role('count: 1, from: [eve]')])]).toMatchObject([
+      [{ uses: ['approval'] }],
+      [{ uses: ['approval', 'lock'] }],
     ]);
   });
 
@@ -258,6 +271,7 @@ environments:
       [`promotion: {from: [staging], soak: 2h, metrics: [${metric('below: 5')}]}`],
       'promotion: {from: [pay-eu/staging], soak: 180m}',
       {
+        require: ['policy', 'record'],
         promotion: {
           from: ['pay/staging', 'pay-eu/staging'],
           soak: '180m',
@@ -374,6 +388,23 @@ environments:
 });
 
 describe('the process of an environment', () => {
+  it('requires records for a promotion, unless its own entry says otherwise', () => {
+    const promotion = 'promotion: {from: [staging]}';
+    expect([
+      resolved([], '', promotion),
+      resolved([promotion], 'require: [policy]'),
+      resolved([], '', `${promotion}, require: [policy]`),
+    ]).toEqual(
+      [['policy', 'record'], ['policy', 'record'], ['policy']].map((require) => ({
+        require,
+        promotion: { from: ['pay/staging'] },
+      })),
+    );
+    expect(faultsOf(mainOf([promotion], 'enforceRecord: warn'), payOf(''))).toEqual([
+      'main.yaml:7 enforceRecord: warn is weaker than deny, which main.yaml:9 requires by default',
+    ]);
+  });
+
   const faults = (keys: string, staging = 'require: [record]'): readonly string[] =>
     faultsOf(
       `${HEAD}environments:\n- {name: staging, tier: staging, ${staging}}\n- {name: live, tier: production, ${keys}}`,
