@@ -3,10 +3,9 @@
 // The soak is that of `promotedImages`, so the overview cannot disagree with a check.
 import { bytewise } from '../../../base/text.ts';
 import { allEnvironments, teamOf } from '../../../engine/config/environments.ts';
-import type { PromotionRule } from '../../../engine/config/process.ts';
 import type { Environment, Project } from '../../../engine/config/project.ts';
 import type { AppliedImages, PromotionEvidence, SetImage } from '../../../engine/process/facts.ts';
-import { hasSoaked, promotedImages, soakedAt } from '../../../engine/process/soak.ts';
+import { hasSoaked, type PromotionTarget, promotedImages, soakedAt } from '../../../engine/process/soak.ts';
 import {
   type NextVersion,
   splitName,
@@ -83,7 +82,7 @@ export async function waysOf(
         ...field('runs', running && { name: running.name, set: running.set }),
         ...field(
           'next',
-          rule && candidate && nextOf(candidate, own, { environment, rule, time: options.now }),
+          rule && candidate && nextOf(candidate, own, { environment, application, rule, time: options.now }),
         ),
       };
       if (step.runs === undefined && step.next === undefined) continue;
@@ -173,7 +172,7 @@ async function withImages(
 function nextOf(
   { name, set, images }: Candidate,
   evidence: PromotionEvidence,
-  target: { readonly environment: string; readonly rule: PromotionRule; readonly time: Date },
+  target: PromotionTarget,
 ): NextVersion | undefined {
   const promoted = promotedImages(images, evidence, target);
   if (promoted.every(({ known }) => known !== undefined)) return undefined;
