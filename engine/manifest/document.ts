@@ -273,6 +273,8 @@ const OWN: ReadonlyMap<string, ReadonlySet<string>> = new Map([
         'onCall',
         'ui',
         'server',
+        'include',
+        'minimums',
       ],
       ...['exemptions', 'inventory', 'deliverers', 'derived', 'recordSources', 'webhookKeys', 'clusters'],
     ]),
