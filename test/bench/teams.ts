@@ -64,7 +64,7 @@ const teamText = (team: string): string => `environments:
 `;
 
 /** Writes the Project, and returns the path of its main file. */
-export function writeOrganisation(folder: string, count: number): string {
+function writeOrganisation(folder: string, count: number): string {
   const teams = Array.from({ length: count }, (_, index) => `team${index}`);
   mkdirSync(join(folder, 'teams'), { recursive: true });
   for (const team of teams) writeFileSync(join(folder, 'teams', `${team}.yaml`), teamText(team));

@@ -5,7 +5,7 @@ import { freezesAt } from '../../engine/process/freeze.ts';
 import { FREEZE_RULE, liftedAs } from '../../engine/process/rules.ts';
 import { awaitedOf, freezeObstacle, notBeforeOf, obstaclesAmong } from '../../engine/process/waiting.ts';
 import type { DecisionPredicate } from '../../engine/record/predicate.ts';
-import { dayText } from '../../reports/html/parts/index.ts';
+import { momentText } from '../../reports/html/parts/index.ts';
 import type { ApprovalState, Site } from '../site/index.ts';
 
 export interface Hold {
@@ -34,10 +34,6 @@ export function holdOf(
     text: `waits for ${awaitedOf(waitsFor).join(' and ')}${from}`,
   };
 }
-
-/** Such as `17 Dec 2026, 16:00 UTC`. */
-const momentText = (date: Date): string =>
-  `${dayText(date)} ${date.getUTCFullYear()}, ${date.toISOString().slice(11, 16)} UTC`;
 
 /** The soaks and metrics of a record whose time has not come, and the freezes of now, unless people have lifted them. */
 function byRecord(

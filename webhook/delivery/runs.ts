@@ -24,7 +24,7 @@ export interface RunWatcherOptions {
   readonly steadyMs: () => number;
 }
 
-export interface DueRuns {
+interface DueRuns {
   readonly reports: readonly DueReport[];
   /** Whether to ask the other replicas, with the event `watching`, to sign their runs. */
   readonly asksOthers: boolean;

@@ -31,4 +31,4 @@ export {
   shortDigest,
   tabsPart,
 } from './text.ts';
-export { dayText, durationText, timePart } from './time.ts';
+export { dayText, durationText, momentText, timePart } from './time.ts';

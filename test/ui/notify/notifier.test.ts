@@ -326,7 +326,8 @@ describe('a failing receiver', () => {
   });
 
   it('gets a mail again only for the recipient whom it has deferred', async () => {
-    const [mails, full] = [new Array<string>(), new Set(['b@shop.example'])];
+    const mails: string[] = [];
+    const full = new Set(['b@shop.example']);
     const server = new SMTPServer({
       ...{ authOptional: true, disableReverseLookup: true, disabledCommands: ['STARTTLS'] },
       onRcptTo: ({ address }, _, done) =>
