@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds out which images the sets in force want, and whether each of them runs at this moment. runs.ts joins these sightings to intervals.
+import { at } from '../../../base/json/fields.ts';
 import { parseJsonBytes } from '../../../base/json/parse.ts';
 import { bytewise } from '../../../base/text.ts';
 import { idOf, imagesOf, type JsonValue } from '../../manifest/index.ts';
@@ -33,6 +34,7 @@ interface ImageHolder {
   readonly object: ApprovedObject;
   readonly images: readonly string[];
   readonly isLasting: boolean;
+  readonly isSuspended: boolean;
 }
 
 const digestsIn = (value: JsonValue): readonly string[] => [
@@ -49,7 +51,8 @@ function holdersIn({ objects }: ApprovedSet): readonly ImageHolder[] {
       const value = parseJsonBytes(object.json);
       const images = digestsIn(value);
       if (images.length === 0) return [];
-      return [{ id, object, images, isLasting: hasLastingPods(value) }];
+      const isSuspended = at(value, 'spec', 'suspend') === true;
+      return [{ id, object, images, isLasting: hasLastingPods(value), isSuspended }];
     });
   holders.set(objects, found);
   return found;
@@ -106,7 +109,7 @@ function sightingOf(all: readonly WantedImage[], inspection: Inspection): Sighti
     how: lasting.length > 0 ? 'ready' : 'stored',
     sets: distinct(counted.map(({ set }) => set.digest)),
     records: distinct(counted.map(({ set }) => set.record)),
-    // Workloads without replicas neither run an image nor keep it from running.
+    // Suspended objects and workloads without replicas neither run an image nor keep it from running.
     state: WORST_FIRST.find((state) => states.includes(state)) ?? 'unready',
     streak: distinct(streaks).join('\n'),
   };
@@ -121,7 +124,8 @@ function podsState(wanted: WantedImage, inspection: Inspection): ObjectState {
 
 /** An object without lasting pods counts once its set is ready. Jobs and hooks may be gone by then. */
 function storedState(wanted: WantedImage, inspection: Inspection): ObjectState {
-  const { id, object, wasReady } = wanted;
+  const { id, object, wasReady, isSuspended } = wanted;
+  if (isSuspended) return 'idle';
   const stored = inspection.cluster.read(id);
   const hasFailed = isStored(stored)
     ? stored.hasFailed || stored.isFailing

@@ -222,6 +222,16 @@ describe('the run of an image', () => {
     expect(soak(world, A, false)).toBe('interrupted 60');
   });
 
+  it('does not begin for a suspended CronJob', async () => {
+    const world = await open();
+    await world.deploy([{ ...cron, spec: { ...cron.spec, suspend: true } }]);
+    await world.tend();
+    await passMinutes(world, 120);
+    expect(appliedIn(world).map(({ images, runs }) => ({ images, runs }))).toEqual([
+      { images: [A], runs: [] },
+    ]);
+  });
+
   it('is not signed, and no image is listed, outside a promotion', async () => {
     const { world } = await started({ project: {} });
     await passMinutes(world, 120);
