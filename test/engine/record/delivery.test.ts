@@ -3,7 +3,7 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { readSigner, signStatement } from '../../../attest/index.ts';
 import type { JsonValue } from '../../../engine/manifest/index.ts';
-import { DELIVERY_TYPES } from '../../../engine/record/delivery.ts';
+import { DELIVERY_TYPES, revokedIn } from '../../../engine/record/delivery.ts';
 import { type Gap, gapStatement, joinGaps } from '../../../engine/record/gap.ts';
 import { describeDeliveryStatement } from '../../../engine/record/outcome.ts';
 import { proveDelivery } from '../../../engine/record/prove_delivery.ts';
@@ -214,5 +214,16 @@ describe('the statements of several replicas about gaps', () => {
     expect(joined({}, { from: time(15) })).toEqual([
       ['missing', time(10), undefined, ['production'], [0, 1]],
     ]);
+  });
+});
+
+describe('the revoked records of a delivery event', () => {
+  it('are those that its events name, unless it is a snapshot', () => {
+    const events = [
+      { kind: 'revoked', record: SET },
+      { kind: 'revoked' },
+      { kind: 'confirmed', record: 'b' },
+    ];
+    expect([revokedIn({ events }), revokedIn({ events, snapshot: {} })]).toEqual([[SET], []]);
   });
 });

@@ -51,3 +51,20 @@ it('the statement of a Project with 6,000 environments fits, and still names the
     expect.stringMatching(/^- authority \w{32} in team7$/),
   ]);
 });
+
+it('the statement of a Project with too many teams has one digest, and counts the changes that do not fit', () => {
+  const environments = Array.from({ length: 3000 }, (_, index) => ({
+    ...{ name: `team${index}/production`, tier: 'production' as const },
+    deployers: ['ann'],
+  }));
+  const project = { ...projectOf(SECOND), environments, waivers: { from: ['bob'] } };
+  const earlier = {
+    digest: FIRST,
+    authority: Array.from({ length: 5000 }, (_, index) => `deployer ${index}`),
+  };
+  const { authority, changes } = predicateOf(project, earlier);
+  expect([authority, changes.at(-1)]).toEqual([
+    [expect.stringMatching(/^authority \w{32} of the Project$/)],
+    `and ${5001 - (changes.length - 1)} more`,
+  ]);
+});
