@@ -53,7 +53,7 @@ it('the statement of a Project with 6,000 environments fits, and still names the
 });
 
 it('the statement of a Project with too many teams has one digest, and counts the changes that do not fit', () => {
-  const environments = Array.from({ length: 3000 }, (_, index) => ({
+  const environments = Array.from({ length: 4000 }, (_, index) => ({
     ...{ name: `team${index}/production`, tier: 'production' as const },
     deployers: ['ann'],
   }));
