@@ -304,7 +304,7 @@ export const SUITES: readonly Suite[] = [
     name: 'web UI in a browser',
     command: suite('browser'),
     about: ['ui', 'reports', 'cli/demo', 'test/browser'],
-    minutes: 6,
+    minutes: 8,
   },
   {
     name: 'bundles: OPA, Conftest and a registry',
