@@ -76,6 +76,9 @@ const tables: Plugin = {
 /** Less text loads sooner and keeps the package small. Lines stay short, because Node prints the line of an error that nobody catches. */
 const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;
 
+/** The threads repeat much of each other's code. Short names keep the installation within its size. */
+const THREAD_TEXT = { ...COMPACT, format: 'esm', minifyIdentifiers: true } as const;
+
 const COMMON = {
   absWorkingDir: ROOT,
   outdir: DIST,
@@ -136,7 +139,7 @@ if (isOutdated(STAMP, SOURCES, ['build.ts', 'built_in.ts', 'bytecode.cjs'])) {
   for (const { path, text } of [...main.outputFiles, ...library.outputFiles])
     writeFileSync(path, ascii(text));
   for (const { path, text } of threads.outputFiles)
-    writeFileSync(path, transformSync(byRequire(text), COMPACT).code);
+    writeFileSync(path, transformSync(byRequire(text), THREAD_TEXT).code);
   execFileSync(process.execPath, [join(ROOT, 'scripts', 'bytecode.cjs')], { cwd: ROOT });
   writeFileSync(STAMP, '');
   chmodSync(join(ROOT, 'cli', 'launcher.cjs'), 0o755);
