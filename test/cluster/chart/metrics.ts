@@ -2,6 +2,7 @@
 // The ServiceMonitor can read the replicas, and alerts and dashboard name only metrics and labels that exist.
 import { once } from 'node:events';
 import { connect } from 'node:tls';
+import { GAUGES } from '../../../webhook/observability/gauges.ts';
 import { type ChartObject, dataOf, objectOf } from '../../deploy/objects.ts';
 import { call, field } from '../api.ts';
 import { expectSame } from '../checks/tally.ts';
@@ -60,7 +61,13 @@ export async function metrics(
 
   await tally.check('alerts and dashboard name only metrics and labels that exist', async () => {
     const pages = [...(await scrape(scraper)), await call(admin, 'GET', '/metrics')];
-    const known = new Set([...OF_PROMETHEUS, ...pages.flatMap(({ message }) => namesOn(message))]);
+    // This Project has no receiver, so the gauge is declared on the page but has no series with its labels.
+    const [, ...ofReceivers] = GAUGES.notify_up;
+    const known = new Set([
+      ...OF_PROMETHEUS,
+      ...ofReceivers,
+      ...pages.flatMap(({ message }) => namesOn(message)),
+    ]);
     const used = new Set(queriesOf(rendered).flatMap(namesIn));
     expectSame(
       'unknown',
