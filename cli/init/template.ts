@@ -39,7 +39,7 @@ export function writeTemplate(name: string, directory: string): readonly string[
     `next${directory === '.' ? '' : `, in ${directory}`}:`,
     `  1. countersign render ${PROJECT_FILE} shows what holds in each environment`,
     `  2. put your teams, your people with their SSH keys, your registry and your Prometheus into ${PROJECT_FILE}`,
-    '  3. run countersign install --cluster test, then --cluster live, then --cluster test again',
+    '  3. run countersign install --cluster test, then --cluster live, then --cluster test again; add --local or --image to each',
     `the guide is ${join(root, 'docs', 'guides', 'process.md')}`,
   ].map(oneLine);
 }

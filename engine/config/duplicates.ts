@@ -48,7 +48,7 @@ export function declaredTwice({
 
 /**
  * Returns a function that gives the earlier environments with which one can conflict, so that not every pair is compared. Two patterns
- * cross only if the text before the `*` of one begins that of the other, and then the other has the shorter text after its `*`.
+ * cross only if one has the shorter prefix and the other has the shorter suffix, as `shop-*` and `*-test` do.
  */
 function rivalsIn(all: readonly Environment[]): (one: Environment, index: number) => readonly Environment[] {
   const beginnings = (start: string): readonly string[] => Array.from(start, (_, end) => start.slice(0, end));

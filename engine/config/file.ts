@@ -33,7 +33,7 @@ export function readProjectFile(source: Source, reader: YamlReader): ProjectFile
       cause,
       problems,
       ...(cause.code === 'INPUT_EMPTY' && {
-        hint: 'the file is empty; that of a team needs at least the line "environments: []"',
+        hint: 'the file is empty; the file of a team needs at least the line "environments: []"',
       }),
       ...(location === undefined ? {} : { location }),
     });

@@ -126,7 +126,7 @@ function malformedIn(stated: PlainProject): readonly SchemaFault[] {
   ];
 }
 
-/** Finds an environment by its name, or by that of an instance. @throws {EngineError} ENVIRONMENT_UNKNOWN with the names of environments */
+/** Finds an environment by name; `review/42` finds `review/*`. @throws {EngineError} ENVIRONMENT_UNKNOWN with the known names */
 export function environmentNamed(project: Pick<Project, 'environments'>, name: string): Environment {
   const found = findEnvironment(project, name);
   if (found !== undefined) return found;

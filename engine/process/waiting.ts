@@ -40,7 +40,7 @@ export const liftsText = (lifts: readonly Liftable[]): string =>
   lifts.map((word) => (word === 'freezes' ? 'the freeze' : 'the promotion')).join(' and ');
 
 /**
- * Whether approvals, time or a lift can still end all that denies a check. Time does not mend a failed metric or an image without a digest.
+ * Whether a denied check can still pass through approvals, time or a lift. Waiting fixes neither a failed metric nor a missing digest.
  * @param predicate of a record, which need not be verified or well-formed
  */
 export function onlyWaits(predicate: unknown): boolean {

@@ -87,7 +87,7 @@ const TRY_AGAIN =
   'check the address and the network, and try again; set NODE_EXTRA_CA_CERTS for a private CA';
 const AGGREGATE = 'make the query return few numbers, for example with sum(…) or max(…)';
 
-/** The value of each series of a vector, or that of a scalar. */
+/** The values in a result: one for each series of a vector, or one for a scalar. */
 function valuesIn({ status, body }: HttpResponse, metric: MetricQuery): readonly string[] {
   const answer: unknown = parseStrict(body)?.value;
   if (status !== 200 || at(answer, 'status') !== 'success') throw refusal(status, answer, metric);

@@ -22,7 +22,7 @@ export interface ProcessRow {
 
 export interface ProcessReport {
   readonly rows: readonly ProcessRow[];
-  /** Sentences in lower case about what has no row. */
+  /** Further facts that fit no row of the table, as sentences in lower case. */
   readonly notes: readonly string[];
 }
 

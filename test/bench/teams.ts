@@ -72,7 +72,7 @@ function writeOrganisation(folder: string, count: number): string {
   return join(folder, 'countersign.yaml');
 }
 
-/** Each run is a new process, as a command is. Its second load is that of a server's refresh. */
+/** Each run starts a new process and loads twice. The first load stands for a command, and the second for a server's refresh. */
 export function benchTeams(directory: string, runs: number): string {
   const rows = SIZES.map(([count, target]) => {
     const file = writeOrganisation(join(directory, `teams-${count}`), count);

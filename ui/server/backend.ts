@@ -20,7 +20,7 @@ export interface Backend {
   close(): Promise<void>;
 }
 
-/** The origin of the pages, and their certificate (PEM) if it is not the webhook's. */
+/** The origin of the web UI, and its certificate (PEM) if it is not the webhook's. */
 export interface PagesAddress {
   readonly origin: string;
   certificate(): string | undefined;

@@ -44,7 +44,7 @@ export interface TimekeeperOptions {
   readonly deferMs?: number;
   /** False while the approved sets are being loaded. The runs of their images would look ended. Default: always true. */
   readonly hasSets?: (() => boolean) | undefined;
-  /** A clock that never jumps, in milliseconds. Default: that of the process. */
+  /** A clock that never jumps, in milliseconds. Default: the monotonic clock of the process. */
   readonly steadyMs?: () => number;
   readonly record: (statement: string) => Promise<unknown>;
   /** Resolves when other replicas can read all records so far, or when that takes too long. */

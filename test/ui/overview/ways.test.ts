@@ -134,7 +134,7 @@ describe('the way of an application', () => {
     expect(await nextIn(world.site)).toBeUndefined();
   });
 
-  it('shows the soak of the requested version before that of the one in the earlier environment', async () => {
+  it('prefers the requested version to the version in the earlier environment when it shows a soak', async () => {
     const asked = checkIn('pay/production', '3', 0.5, PENDING);
     const site = await siteWith([...RUNNING, ranIn(canary, '2', 3, 1), asked]);
     const change = await site.changes.find('pay/production', asked.set);

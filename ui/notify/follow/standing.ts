@@ -19,7 +19,7 @@ const DURATION = /under a minute|\b\d+ (?:min|h|days)\b|\d{4}-\d\d-\d\dT[\d:.]+Z
 const identityOf = ({ state, text, href }: Attention): string =>
   digestOf(state, href.split('?')[0], text.replace(DURATION, '').replace(/^\d+ (decision)s? /, '$1 '));
 
-/** Queues what is not in `before`, and returns the digests of all. The first look, without `before`, queues nothing. */
+/** Queues a message for each entry that `before` lacks, and returns the digests of all entries. Without `before`, it queues nothing. */
 export async function compareStanding(
   pass: Pass,
   overviews: Overviews,

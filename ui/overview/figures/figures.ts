@@ -90,7 +90,7 @@ async function surroundingsOf(
   const order = orderOf(project ? allEnvironments(project) : []);
   return {
     isProtected: (name) => declared(project, name).some(isProtected),
-    // Teams share images, such as that of a database, so another team's environment is on nobody else's way.
+    // Teams may run the same image, such as a database. Another team's environment therefore does not count as an earlier step.
     isBefore: (earlier, name) =>
       declared(project, name).some(({ promotion }) => promotion?.from.includes(earlier)) ||
       (teamOf({ name: earlier }) === teamOf({ name }) && order(earlier) < order(name)),

@@ -17,7 +17,7 @@ import type { LinkOptions } from '../tables/cells.ts';
 
 const PAGE = 50;
 
-/** The links between the pages. */
+/** The tabs that link the views of the overview. */
 export function viewsPart(
   current: 'overview' | 'figures' | 'organisation' | 'exceptions',
   { environment }: LinkOptions,

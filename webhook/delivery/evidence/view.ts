@@ -56,7 +56,7 @@ export function openEvidenceView({ onChange, now, steadyMs }: EvidenceViewOption
     return entry;
   }
 
-  /** Stores an answer, unless that of a later question has overtaken it. */
+  /** Stores an answer, unless a later request has already been answered. */
   function store(
     name: string,
     evidence: PromotionEvidence,
